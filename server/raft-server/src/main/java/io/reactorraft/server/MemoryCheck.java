@@ -1,9 +1,9 @@
 package io.reactorraft.server;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.reactorraft.server.kv.KeyValueStore;
-import io.reactorraft.server.kv.StoreSettings;
-import io.reactorraft.server.kv.proto.Settings;
+import io.reactorraft.coordination.store.KeyValueStore;
+import io.reactorraft.coordination.store.StoreSettings;
+import io.reactorraft.coordination.store.proto.Settings;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.function.Consumer;

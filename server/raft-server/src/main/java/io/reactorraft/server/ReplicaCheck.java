@@ -1,9 +1,9 @@
 package io.reactorraft.server;
 
 import io.reactorraft.Role;
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.Divergence;
 import io.reactorraft.server.api.Replica;
-import io.reactorraft.server.kv.Commands;
-import io.reactorraft.server.kv.Divergence;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package io.reactorraft.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.server.kv.proto.Settings;
+import io.reactorraft.coordination.store.proto.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Ending;
 import io.reactorraft.Member;
-import io.reactorraft.server.kv.KeyValueStore;
+import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.spi.StartRefusedException;
 import java.io.IOException;
 import java.net.InetAddress;

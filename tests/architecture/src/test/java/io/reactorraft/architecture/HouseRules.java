@@ -14,6 +14,24 @@ final class HouseRules {
 
     private static final String[] JDK = {"java..", "javax..", "org.jspecify.."};
 
+    private static final String STORE = "io.reactorraft.coordination.store";
+
+    /** What the server may use of the store, with their nested types. The messages of {@code kv.proto} come on top. */
+    private static final List<String> API_OF_THE_STORE = List.of(
+            "Change",
+            "ClientBytes",
+            "Commands",
+            "Divergence",
+            "IdempotencyKey",
+            "Key",
+            "KeyValueStore",
+            "RevisionException",
+            "StoreSettings",
+            "StoreView",
+            "Versioned",
+            "WatchEvent",
+            "Watches");
+
     static final ArchRule QUORUM_KNOWS_THE_JDK_ALONE = classes()
             .that()
             .resideInAPackage("io.reactorraft.quorum")
@@ -121,9 +139,23 @@ final class HouseRules {
             .that()
             .resideInAPackage("io.reactorraft.coordination..")
             .should()
-            .dependOnClassesThat(
-                    residesInOurs("io.reactorraft", "io.reactorraft.coordination", "io.reactorraft.coordination.proto"))
+            .dependOnClassesThat(residesInOurs("io.reactorraft")
+                    .and(JavaClass.Predicates.resideOutsideOfPackage("io.reactorraft.coordination..")))
             .because("it is an application of the library");
+
+    static final ArchRule STORE_KNOWS_THE_API_ALONE = noClasses()
+            .that()
+            .resideInAPackage(STORE)
+            .should()
+            .dependOnClassesThat(residesInOurs("io.reactorraft", STORE, STORE + ".proto"))
+            .because("the shared map is built on it");
+
+    static final ArchRule SERVER_KNOWS_THE_API_OF_THE_STORE_ALONE = noClasses()
+            .that()
+            .resideInAPackage("io.reactorraft.server..")
+            .should()
+            .dependOnClassesThat(insideTheStore())
+            .because("the rest of the store is hidden, or public only for the shared map");
 
     static final ArchRule NOTHING_BLOCKS = noClasses()
             .that()
@@ -153,6 +185,16 @@ final class HouseRules {
                 boolean latch = owner.equals("java.util.concurrent.CountDownLatch")
                         && call.getName().equals("await");
                 return publisher || sleep || latch;
+            }
+        };
+    }
+
+    private static DescribedPredicate<JavaClass> insideTheStore() {
+        return new DescribedPredicate<>("are in the store, and not in its API") {
+            @Override
+            public boolean test(JavaClass each) {
+                String outermost = each.getName().replaceAll(".*\\.|\\$.*", "");
+                return each.getPackageName().equals(STORE) && !API_OF_THE_STORE.contains(outermost);
             }
         };
     }

@@ -35,6 +35,8 @@ class HouseRulesTest {
                 HouseRules.TRANSPORT_KNOWS_THE_SPI_ALONE,
                 HouseRules.LOG_KNOWS_THE_SPI_AND_THE_VIEW_ALONE,
                 HouseRules.COORDINATION_KNOWS_THE_API_ALONE,
+                HouseRules.STORE_KNOWS_THE_API_ALONE,
+                HouseRules.SERVER_KNOWS_THE_API_OF_THE_STORE_ALONE,
                 HouseRules.NOTHING_BLOCKS,
                 HouseRules.NAMES_SAY_WHAT);
     }
@@ -61,6 +63,8 @@ class HouseRulesTest {
                 "io.reactorraft.spi", 5,
                 "io.reactorraft.wal", 5,
                 "io.reactorraft.coordination", 5,
+                "io.reactorraft.coordination.store", 5,
+                "io.reactorraft.server", 5,
                 "io.reactorraft.rsocket", 5);
         atLeast.forEach((name, count) -> assertThat(CODE.stream()
                         .filter(each -> each.getPackageName().equals(name))

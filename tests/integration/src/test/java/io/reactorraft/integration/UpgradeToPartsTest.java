@@ -10,7 +10,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.StateMachine;
-import io.reactorraft.server.kv.KeyValueStore;
+import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.testkit.FreePorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.reactorraft.server.api;
 import io.reactorraft.Member;
 import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
-import io.reactorraft.server.kv.RevisionException;
+import io.reactorraft.coordination.store.RevisionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.reactorraft.server.api;
 
-import io.reactorraft.server.ClientBytes;
+import io.reactorraft.coordination.store.ClientBytes;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;

@@ -1,6 +1,6 @@
 package io.reactorraft.server.backup;
 
-import io.reactorraft.server.kv.proto.BackupHeader;
+import io.reactorraft.coordination.store.proto.BackupHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;

@@ -2,7 +2,7 @@ package io.reactorraft.server.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.reactorraft.server.kv.Commands;
+import io.reactorraft.coordination.store.Commands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.reactorraft.server.cli;
 
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.store.KeyValueStore;
+import io.reactorraft.coordination.store.proto.BackupHeader;
 import io.reactorraft.server.SettingText;
 import io.reactorraft.server.backup.BackupReader;
-import io.reactorraft.server.kv.KeyValueStore;
-import io.reactorraft.server.kv.proto.BackupHeader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.reactorraft.server.cli;
 
-import io.reactorraft.server.kv.IdempotencyKey;
+import io.reactorraft.coordination.store.IdempotencyKey;
 import java.security.SecureRandom;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

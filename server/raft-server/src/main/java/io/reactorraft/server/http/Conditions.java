@@ -1,8 +1,8 @@
 package io.reactorraft.server.http;
 
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.server.api.Problem;
-import io.reactorraft.server.kv.Commands;
-import io.reactorraft.server.kv.proto.Condition;
 import java.util.List;
 
 /**

@@ -1,17 +1,17 @@
 package io.reactorraft.server.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.store.Versioned;
+import io.reactorraft.coordination.store.proto.Command;
+import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
-import io.reactorraft.server.kv.Commands;
-import io.reactorraft.server.kv.Key;
-import io.reactorraft.server.kv.Versioned;
-import io.reactorraft.server.kv.proto.Command;
-import io.reactorraft.server.kv.proto.Condition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.reactorraft.server.http;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.store.StoreView;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
-import io.reactorraft.server.kv.StoreView;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

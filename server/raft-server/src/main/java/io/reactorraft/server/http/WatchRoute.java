@@ -2,13 +2,13 @@ package io.reactorraft.server.http;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.reactorraft.coordination.store.Change;
+import io.reactorraft.coordination.store.WatchEvent;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
-import io.reactorraft.server.kv.Change;
-import io.reactorraft.server.kv.WatchEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

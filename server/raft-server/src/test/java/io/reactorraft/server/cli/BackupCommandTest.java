@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Committed;
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.server.backup.BackupStream;
-import io.reactorraft.server.kv.Commands;
-import io.reactorraft.server.kv.Key;
-import io.reactorraft.server.kv.KeyValueStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

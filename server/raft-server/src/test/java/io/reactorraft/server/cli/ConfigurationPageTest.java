@@ -3,11 +3,11 @@ package io.reactorraft.server.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.coordination.store.StoreSettings;
+import io.reactorraft.coordination.store.proto.Settings;
+import io.reactorraft.coordination.store.proto.SettingsChange;
 import io.reactorraft.server.Durations;
 import io.reactorraft.server.Sizes;
-import io.reactorraft.server.kv.StoreSettings;
-import io.reactorraft.server.kv.proto.Settings;
-import io.reactorraft.server.kv.proto.SettingsChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Ending;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.server.FakeNode;
 import io.reactorraft.server.FakeServers;
-import io.reactorraft.server.kv.KeyValueStore;
 import io.reactorraft.spi.StartRefusedException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

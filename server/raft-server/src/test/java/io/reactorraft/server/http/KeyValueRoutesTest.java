@@ -3,9 +3,9 @@ package io.reactorraft.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Consistency;
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.Key;
 import io.reactorraft.server.http.HttpFixture.Response;
-import io.reactorraft.server.kv.Commands;
-import io.reactorraft.server.kv.Key;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

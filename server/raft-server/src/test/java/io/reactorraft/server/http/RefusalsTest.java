@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.IdempotencyKey;
+import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.server.http.HttpFixture.Response;
-import io.reactorraft.server.kv.Commands;
-import io.reactorraft.server.kv.IdempotencyKey;
-import io.reactorraft.server.kv.Key;
-import io.reactorraft.server.kv.proto.Command;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Member;
 import io.reactorraft.Role;
-import io.reactorraft.server.kv.Commands;
-import io.reactorraft.server.kv.proto.Command;
-import io.reactorraft.server.kv.proto.HashReport;
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.proto.Command;
+import io.reactorraft.coordination.store.proto.HashReport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

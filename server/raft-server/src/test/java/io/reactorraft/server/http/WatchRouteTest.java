@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.server.http.HttpFixture.Response;
-import io.reactorraft.server.kv.Watches;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
@@ -169,11 +169,11 @@ class WatchRouteTest {
         }
     }
 
-    private static io.reactorraft.server.kv.proto.Command small() {
-        return io.reactorraft.server.kv.Commands.put(
-                io.reactorraft.server.kv.Key.of("small"),
+    private static io.reactorraft.coordination.store.proto.Command small() {
+        return io.reactorraft.coordination.store.Commands.put(
+                io.reactorraft.coordination.store.Key.of("small"),
                 com.google.protobuf.ByteString.EMPTY,
-                io.reactorraft.server.kv.Commands.always());
+                io.reactorraft.coordination.store.Commands.always());
     }
 
     /** The connection would only be closed otherwise, and the client would come back at once. */

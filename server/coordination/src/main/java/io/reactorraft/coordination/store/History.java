@@ -1,0 +1,168 @@
+package io.reactorraft.coordination.store;
+
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest changes, each with the tree that it led to: so a read at an old revision is a read, and a watch resumes by
+ * walking on. Forgets from the oldest on, as {@link #trim} is told.
+ *
+ * <p>Changed on the apply thread alone; {@link #at} may be asked on any.
+ */
+final class History {
+
+    /** Stands for the latest revision while a snapshot is loaded in place of what was there. */
+    static final long LOADING = -1;
+
+    private static final int LEAST_SLOTS = 16;
+
+    /** A change, the hash of its value or 0, and the tree as it left it. */
+    record Moment(Change change, long valueHash, SortedTree tree) {}
+
+    private volatile AtomicReferenceArray<@Nullable Moment> slots = new AtomicReferenceArray<>(LEAST_SLOTS);
+    private volatile long compacted;
+    private volatile long last;
+    private volatile int loads; // odd while one is under way
+    private long bytes;
+    private SortedTree oldest = SortedTree.empty();
+    private long hash;
+
+    /** The change of this revision and what it led to; null where it is forgotten, or not yet made. Any thread. */
+    @Nullable
+    Moment at(long revision) {
+        AtomicReferenceArray<@Nullable Moment> now = slots;
+        Moment found = now.get(slot(revision, now.length()));
+        return found != null && found.change().revision() == revision ? found : null;
+    }
+
+    /** The latest revision; whoever asks {@link #at} for one up to it, and gets none, comes too late. Any thread. */
+    long last() {
+        return last;
+    }
+
+    /** The same, but {@link #LOADING} while a snapshot is loaded: what is there then is neither old nor new. Any thread. */
+    long settled() {
+        int before = loads;
+        long latest = last;
+        return before % 2 == 0 && before == loads ? latest : LOADING;
+    }
+
+    /** Rises when a snapshot begins to take the place of what was there, and when it has. Any thread. */
+    int loads() {
+        return loads;
+    }
+
+    void loadBegins() {
+        loads = (loads | 1); // one that failed did not end
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply thread changes it
+    void loadEnded() {
+        loads++;
+    }
+
+    /** The oldest revision that can be read; its own change is forgotten. Any thread. */
+    long compacted() {
+        return compacted;
+    }
+
+    /** The tree at {@link #compacted}. */
+    SortedTree oldest() {
+        return oldest;
+    }
+
+    /** The hash of the changes that are kept, and of what was there before them. */
+    long hash() {
+        return hash;
+    }
+
+    int size() {
+        return (int) (last - compacted);
+    }
+
+    /** Begins anew: nothing is known before this revision, when the tree had this hash. */
+    void reset(long revision, SortedTree tree, long treeHash) {
+        slots = new AtomicReferenceArray<>(LEAST_SLOTS);
+        compacted = revision;
+        last = revision;
+        oldest = tree;
+        hash = treeHash;
+        bytes = 0;
+    }
+
+    /** Counts on from so much further; nothing of the way there is kept. */
+    void skip(long revisions) {
+        if (size() > 0) {
+            throw new IllegalStateException(size() + " changes are kept");
+        }
+        long further = last + revisions; // nothing is kept, so both stand at the same revision
+        compacted = further;
+        last = further;
+    }
+
+    /** The next change, with its tree. */
+    void add(Change change, SortedTree tree) {
+        if (change.revision() != last + 1) {
+            throw new IllegalStateException("revision " + change.revision() + " after " + last);
+        }
+        if (size() == slots.length()) {
+            grow();
+        }
+        Versioned value = change.value();
+        long valueHash = value == null ? 0 : value.valueHash();
+        slots.set(slot(change.revision(), slots.length()), new Moment(change, valueHash, tree));
+        bytes = bytes + change.weight();
+        hash += change.hash(valueHash);
+        last = change.revision();
+    }
+
+    private void grow() {
+        AtomicReferenceArray<@Nullable Moment> old = slots;
+        AtomicReferenceArray<@Nullable Moment> larger = new AtomicReferenceArray<>(2 * old.length());
+        for (long revision = compacted + 1; revision <= last; revision++) {
+            larger.set(slot(revision, larger.length()), old.get(slot(revision, old.length())));
+        }
+        slots = larger;
+    }
+
+    /** Forgets the oldest changes until at most so many are left, of at most so many bytes. */
+    void trim(long maxChanges, long maxBytes) {
+        while (size() > maxChanges || (bytes > maxBytes && size() > 0)) {
+            Moment forgotten = kept(compacted + 1);
+            Change change = forgotten.change();
+            Versioned before = oldest.get(change.key().toByteArray());
+            hash -= change.hash(forgotten.valueHash());
+            if (before != null) {
+                hash -= Versioned.hash(change.key(), before.revision(), before.valueHash());
+            }
+            if (change.value() != null) {
+                hash += Versioned.hash(change.key(), change.revision(), forgotten.valueHash());
+            }
+            oldest = forgotten.tree();
+            bytes = bytes - change.weight();
+            compacted = change.revision();
+            slots.set(slot(compacted, slots.length()), null);
+        }
+    }
+
+    /** All that is kept, in order; a copy of references, since what is forgotten next must not go missing in it. */
+    Change[] capture() {
+        Change[] captured = new Change[size()];
+        for (int i = 0; i < captured.length; i++) {
+            captured[i] = kept(compacted + 1 + i).change();
+        }
+        return captured;
+    }
+
+    private Moment kept(long revision) {
+        Moment moment = slots.get(slot(revision, slots.length()));
+        if (moment == null) {
+            throw new IllegalStateException("revision " + revision + " is missing in the history");
+        }
+        return moment;
+    }
+
+    private static int slot(long revision, int length) {
+        return (int) (revision & length - 1);
+    }
+}

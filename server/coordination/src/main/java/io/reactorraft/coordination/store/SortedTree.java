@@ -1,0 +1,247 @@
+package io.reactorraft.coordination.store;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable map from keys to values, in the order of unsigned bytes; a change answers a new tree that shares all but
+ * the path to the key. That makes a snapshot of the whole store a reference, taken in no time on the apply thread while
+ * changes go on.
+ *
+ * <p>Balanced by weight (Adams, with the parameters 3 and 2 that Hirai and Yamamoto proved to be right). Safe on any
+ * thread.
+ */
+final class SortedTree {
+
+    /** A subtree may weigh at most this many times its sibling. */
+    private static final int MAX_RATIO = 3;
+
+    /** A single rotation will do while the inner grandchild weighs less than this many times the outer one. */
+    private static final int SINGLE_ROTATION_RATIO = 2;
+
+    private static final SortedTree EMPTY = new SortedTree(null);
+
+    final @Nullable Node root;
+
+    private SortedTree(@Nullable Node root) {
+        this.root = root;
+    }
+
+    static SortedTree empty() {
+        return EMPTY;
+    }
+
+    int size() {
+        return size(root);
+    }
+
+    @Nullable
+    Versioned get(byte[] key) {
+        Node node = root;
+        while (node != null) {
+            int order = node.orderOf(key, key.length);
+            if (order == 0) {
+                return node.value();
+            }
+            node = order < 0 ? node.left : node.right;
+        }
+        return null;
+    }
+
+    /** This tree with an entry that {@link Node#of} made, in place of another with the same key. */
+    SortedTree with(Node entry) {
+        return new SortedTree(insert(root, entry));
+    }
+
+    /** This tree without the key; this very tree where it has none. */
+    SortedTree without(byte[] key) {
+        return get(key) == null ? this : new SortedTree(delete(root, key, key.length));
+    }
+
+    Iterator<Node> ascending() {
+        return ascendingFrom(new byte[0]);
+    }
+
+    /** Those from this key on, itself included, in the order of their keys. */
+    Iterator<Node> ascendingFrom(byte[] key) {
+        return new Ascending(root, key);
+    }
+
+    private static int size(@Nullable Node node) {
+        return node == null ? 0 : node.size;
+    }
+
+    private static Node insert(@Nullable Node node, Node entry) {
+        if (node == null) {
+            return entry;
+        }
+        int order = node.orderOf(entry.packed, entry.keyLength);
+        if (order == 0) {
+            return node(entry, node.left, node.right);
+        }
+        return order < 0
+                ? balanced(node, insert(node.left, entry), node.right)
+                : balanced(node, node.left, insert(node.right, entry));
+    }
+
+    /** The first bytes of {@code key} are the key. */
+    private static @Nullable Node delete(@Nullable Node node, byte[] key, int length) {
+        if (node == null) {
+            return null;
+        }
+        int order = node.orderOf(key, length);
+        if (order < 0) {
+            return balanced(node, delete(node.left, key, length), node.right);
+        }
+        if (order > 0) {
+            return balanced(node, node.left, delete(node.right, key, length));
+        }
+        return joined(node.left, node.right);
+    }
+
+    /** Both subtrees under the entry next to where they meet, taken from the heavier one. */
+    private static @Nullable Node joined(@Nullable Node left, @Nullable Node right) {
+        if (left == null || right == null) {
+            return left == null ? right : left;
+        }
+        if (left.size > right.size) {
+            Node last = left;
+            for (Node next = last.right; next != null; next = next.right) {
+                last = next;
+            }
+            return balanced(last, delete(left, last.packed, last.keyLength), right);
+        }
+        Node first = right;
+        for (Node next = first.left; next != null; next = next.left) {
+            first = next;
+        }
+        return balanced(first, left, delete(right, first.packed, first.keyLength));
+    }
+
+    /** The entry of {@code at} over two subtrees of which one may be one entry out of balance. */
+    private static Node balanced(Node at, @Nullable Node left, @Nullable Node right) {
+        if (right != null && tooHeavy(right, left)) {
+            Node inner = right.left;
+            if (inner == null || weight(inner) < SINGLE_ROTATION_RATIO * weight(right.right)) {
+                return node(right, node(at, left, inner), right.right);
+            }
+            return node(inner, node(at, left, inner.left), node(right, inner.right, right.right));
+        }
+        if (left != null && tooHeavy(left, right)) {
+            Node inner = left.right;
+            if (inner == null || weight(inner) < SINGLE_ROTATION_RATIO * weight(left.left)) {
+                return node(left, left.left, node(at, inner, right));
+            }
+            return node(inner, node(left, left.left, inner.left), node(at, inner.right, right));
+        }
+        return node(at, left, right);
+    }
+
+    private static boolean tooHeavy(@Nullable Node one, @Nullable Node other) {
+        return weight(one) > MAX_RATIO * weight(other);
+    }
+
+    private static long weight(@Nullable Node node) {
+        return size(node) + 1L;
+    }
+
+    private static Node node(Node at, @Nullable Node left, @Nullable Node right) {
+        return new Node(at.packed, at.keyLength, left, right);
+    }
+
+    /**
+     * An entry over two subtrees. Most entries of a large store are small, so the key, the revision and the value share one array:
+     * beside the bytes of key and value, the two objects take at most the 64 bytes that {@link Versioned#weight} counts.
+     */
+    static final class Node {
+        private final byte[] packed;
+        private final int keyLength;
+        private final @Nullable Node left;
+        private final @Nullable Node right;
+        private final int size;
+
+        private Node(byte[] packed, int keyLength, @Nullable Node left, @Nullable Node right) {
+            this.packed = packed;
+            this.keyLength = keyLength;
+            this.left = left;
+            this.right = right;
+            this.size = Math.addExact(1, Math.addExact(SortedTree.size(left), SortedTree.size(right)));
+        }
+
+        /** An entry that belongs to no tree yet. Copies key and value. */
+        static Node of(ByteString key, Versioned value) {
+            ByteBuffer packed =
+                    ByteBuffer.allocate(key.size() + Long.BYTES + value.value().size());
+            key.copyTo(packed);
+            packed.putLong(value.revision());
+            value.value().copyTo(packed);
+            return new Node(packed.array(), key.size(), null, null);
+        }
+
+        /** Shares the bytes of this entry. */
+        ByteString key() {
+            return UnsafeByteOperations.unsafeWrap(packed, 0, keyLength);
+        }
+
+        /** Shares the bytes of this entry. */
+        Versioned value() {
+            int from = keyLength + Long.BYTES;
+            return new Versioned(
+                    UnsafeByteOperations.unsafeWrap(packed, from, packed.length - from),
+                    ByteBuffer.wrap(packed).getLong(keyLength));
+        }
+
+        @Nullable
+        Node left() {
+            return left;
+        }
+
+        @Nullable
+        Node right() {
+            return right;
+        }
+
+        /** Below 0 if the key, the first bytes of {@code bytes}, comes before this one; 0 if it is this one. */
+        private int orderOf(byte[] bytes, int length) {
+            return Arrays.compareUnsigned(bytes, 0, length, packed, 0, keyLength);
+        }
+    }
+
+    /** Walks one tree once; the stack is as deep as the tree. */
+    private static final class Ascending implements Iterator<Node> {
+        private final Deque<Node> path = new ArrayDeque<>();
+
+        /** On the way to the key, whatever is not below it is still to come. */
+        Ascending(@Nullable Node root, byte[] from) {
+            Node node = root;
+            while (node != null) {
+                if (node.orderOf(from, from.length) <= 0) {
+                    path.push(node);
+                    node = node.left;
+                } else {
+                    node = node.right;
+                }
+            }
+        }
+
+        @Override
+        public boolean hasNext() {
+            return !path.isEmpty();
+        }
+
+        @Override
+        public Node next() {
+            Node next = path.pop();
+            for (Node node = next.right; node != null; node = node.left) {
+                path.push(node);
+            }
+            return next;
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.reactorraft.coordination.store;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * The value of a key. Immutable, so that it may leave the apply thread.
+ *
+ * @param revision the store's revision at the key's last change; 1 or higher
+ */
+public record Versioned(ByteString value, long revision) {
+
+    private static final int VALUE_DOMAIN = 1;
+    private static final int ENTRY_DOMAIN = 3;
+
+    /** What an entry costs beside its key and value; {@link SortedTree.Node} takes no more. */
+    private static final long OVERHEAD_BYTES = 64;
+
+    /** What the entry counts against the quota. */
+    long weight(int keyLength) {
+        return OVERHEAD_BYTES + keyLength + value.size();
+    }
+
+    /** The hash of the value alone. Reads all of it. */
+    long valueHash() {
+        return Digest.of(VALUE_DOMAIN).add(value).value();
+    }
+
+    /** The hash of an entry, whose value has this hash. */
+    static long hash(ByteString key, long revision, long valueHash) {
+        return Digest.of(ENTRY_DOMAIN).add(key).add(revision).add(valueHash).value();
+    }
+}

@@ -1,0 +1,14 @@
+package io.reactorraft.coordination.store;
+
+/** What a watcher is told. */
+public sealed interface WatchEvent {
+
+    /** A change under its prefix. */
+    record Changed(Change change) implements WatchEvent {}
+
+    /** It has been told everything up to this revision, and may resume behind it. */
+    record Bookmark(long revision) implements WatchEvent {}
+
+    /** It fell too far behind and is told nothing more, from the revision {@code resume} on. */
+    record Lagged(long resume) implements WatchEvent {}
+}

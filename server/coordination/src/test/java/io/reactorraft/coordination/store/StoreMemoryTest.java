@@ -1,0 +1,65 @@
+package io.reactorraft.coordination.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Committed;
+import io.reactorraft.coordination.store.proto.Command;
+import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.coordination.store.proto.SettingsChange;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+/** The quota counts what entries take in memory, however small they are. */
+class StoreMemoryTest {
+
+    private static final long QUOTA = 32L << 20;
+
+    /** Room for the classes and for the collector. */
+    private static final long BESIDE_THE_STORE = 24L << 20;
+
+    @Test
+    void aStoreOfSmallEntriesIsFullBeforeItsHeapIs() throws IOException, InterruptedException {
+        long heap = StoreSettings.heapBytes(QUOTA, StoreSettings.AT_FIRST.getHistory()) + BESIDE_THE_STORE;
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx" + heap,
+                        "-XX:+UseSerialGC",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Fills.class.getName())
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(said).isZero();
+        assertThat(said).contains("OVER_QUOTA");
+    }
+
+    static final class Fills {
+        private final KeyValueStore store = new KeyValueStore();
+        private long index;
+
+        private Fills() {}
+
+        private Result.Outcome apply(Command command) {
+            return store.apply(new Committed<>(1, ++index, Instant.EPOCH, 1, command))
+                    .getOutcome();
+        }
+
+        public static void main(String[] arguments) {
+            Fills fills = new Fills();
+            fills.apply(Commands.set(
+                    SettingsChange.newBuilder().setQuotaBytes(QUOTA).build()));
+            Result.Outcome outcome = Result.Outcome.DONE;
+            while (outcome == Result.Outcome.DONE) {
+                ByteString value = ByteString.copyFromUtf8("on");
+                outcome = fills.apply(Commands.put(Key.of("lamp/" + fills.index), value, Commands.always()));
+            }
+            System.out.println(outcome + " after " + fills.index);
+        }
+    }
+}
