@@ -1,5 +1,6 @@
 package io.reactorraft.coordination;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -17,6 +18,8 @@ import io.reactorraft.coordination.proto.Put;
 import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
+import io.reactorraft.coordination.store.SortedTree;
+import io.reactorraft.coordination.store.Versioned;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -46,8 +49,8 @@ final class CoordinationState implements StateMachine<Command, Result> {
     private final Host host = new Host();
     private final HeldNames locks = new HeldNames(false, host);
     private final HeldNames leaderships = new HeldNames(true, host);
-    private final SharedEntries entries = new SharedEntries();
     private final CopyOnWriteArrayList<StateListener> listeners = new CopyOnWriteArrayList<>();
+    private SortedTree entries = SortedTree.empty();
 
     /** What both kinds of names need. */
     private final class Host implements HeldNames.Host {
@@ -119,8 +122,13 @@ final class CoordinationState implements StateMachine<Command, Result> {
         return Optional.ofNullable(owner).map(OwnerSession::instance);
     }
 
-    SharedEntries entries() {
+    /** The keys and values of all shared maps. Immutable, so it may leave the apply thread. */
+    SortedTree entries() {
         return entries;
+    }
+
+    void setEntry(ByteString key, Versioned value) {
+        entries = entries.with(key, value);
     }
 
     @Override
@@ -237,21 +245,33 @@ final class CoordinationState implements StateMachine<Command, Result> {
     }
 
     private Result put(Put put) {
-        String key = put.getKey();
-        requireLength("a key, with the prefix of its map,", key);
-        long revision = entries.revision(key);
+        requireLength("a key, with the prefix of its map,", put.getKey());
+        byte[] key = put.getKeyBytes().toByteArray();
+        Versioned current = entries.get(key);
+        long revision = current == null ? 0 : current.revision();
         if (put.hasRevision() && put.getRevision() != revision) {
             return answer(Outcome.CHANGED, revision);
         }
         if (put.hasValue()) {
-            entries.requireRoom(key, put.getValue());
-            entries.put(key, new SharedEntries.Stored(put.getValue(), numbers.next(host.now)));
+            requireRoomInMap(key, put.getValue());
+            setEntry(put.getKeyBytes(), new Versioned(put.getValue(), numbers.next(host.now)));
         } else {
-            entries.remove(key);
+            entries = entries.without(key);
             numbers.next(host.now);
         }
         changed();
         return done(numbers.latest());
+    }
+
+    private void requireRoomInMap(byte[] key, ByteString value) {
+        if (value.size() > Limits.MAX_VALUE_BYTES) {
+            throw new RaftException.Rejected(
+                    "the value has " + value.size() + " bytes, and may have " + Limits.MAX_VALUE_BYTES);
+        }
+        if (entries.bytes() + entries.growth(key, value) > Limits.MAX_MAP_BYTES) {
+            throw new RaftException.Rejected(
+                    "the shared map is full: it has " + entries.bytes() + " of " + Limits.MAX_MAP_BYTES + " bytes");
+        }
     }
 
     /**
@@ -291,7 +311,7 @@ final class CoordinationState implements StateMachine<Command, Result> {
         sessions.clear();
         locks.clear();
         leaderships.clear();
-        entries.clear();
+        entries = SortedTree.empty();
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.reactorraft.coordination;
 
-import io.reactorraft.coordination.SharedEntries.Stored;
+import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.store.SortedTree;
+import io.reactorraft.coordination.store.Versioned;
 import java.util.Collections;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -9,42 +12,48 @@ import org.jspecify.annotations.Nullable;
 
 /** Follows the stored entries of a map, and decodes only what is new. One thread at a time. */
 final class DecodedMap<V> {
-    private final String prefix;
-    private final Function<Stored, Entry<V>> decoder;
-    private @Nullable Map<String, Stored> followed;
-    private @Nullable Map<String, Entry<V>> entries;
+    private final ByteString prefix;
+    private final Function<Versioned, Entry<V>> decoder;
+    private @Nullable SortedTree followed;
+    private Map<String, Entry<V>> entries = Map.of();
+    private long newestRevision;
 
-    DecodedMap(String prefix, Function<Stored, Entry<V>> decoder) {
+    DecodedMap(ByteString prefix, Function<Versioned, Entry<V>> decoder) {
         this.prefix = prefix;
         this.decoder = decoder;
     }
 
-    /** Whether the map is another one now. */
-    @SuppressWarnings("ReferenceEquality") // the state gives the same object until something changes
-    boolean follow(Map<String, Stored> stored) {
-        if (stored == followed) {
+    /** Whether the map is another one now. The tree has the entries of all maps. */
+    boolean follow(SortedTree tree) {
+        if (tree == followed) {
             return false;
         }
-        followed = stored;
-        Map<String, Entry<V>> before = entries == null ? Map.of() : entries;
-        TreeMap<String, Entry<V>> now = new TreeMap<>();
-        boolean same = entries != null && before.size() == stored.size();
-        for (Map.Entry<String, Stored> each : stored.entrySet()) {
-            String key = each.getKey().substring(prefix.length());
-            Entry<V> known = before.get(key);
-            boolean isKnown =
-                    known != null && known.revision() == each.getValue().revision();
-            same &= isKnown;
-            now.put(key, isKnown ? known : decoder.apply(each.getValue()));
-        }
+        LongSummaryStatistics revisions =
+                tree.under(prefix).mapToLong(each -> each.value().revision()).summaryStatistics();
+        // Revisions only rise. So a map that has no newer entry, and has lost none, is the same.
+        boolean same =
+                followed != null && revisions.getCount() == entries.size() && revisions.getMax() == newestRevision;
+        followed = tree;
+        newestRevision = revisions.getMax();
         if (!same) {
-            entries = Collections.unmodifiableMap(now);
+            entries = decode(tree);
         }
         return !same;
     }
 
+    private Map<String, Entry<V>> decode(SortedTree tree) {
+        TreeMap<String, Entry<V>> decoded = new TreeMap<>();
+        tree.under(prefix).forEach(each -> {
+            String key = each.key().substring(prefix.size()).toStringUtf8();
+            Entry<V> known = entries.get(key);
+            boolean isKnown = known != null && known.revision() == each.value().revision();
+            decoded.put(key, isKnown ? known : decoder.apply(each.value()));
+        });
+        return Collections.unmodifiableMap(decoded);
+    }
+
     /** Never changes. */
     Map<String, Entry<V>> entries() {
-        return entries == null ? Map.of() : entries;
+        return entries;
     }
 }

@@ -20,11 +20,8 @@ final class Limits {
     /** Bytes of one value of the map. */
     static final int MAX_VALUE_BYTES = 256 * 1024;
 
-    /** Bytes of all keys and values of the map, each with {@link #ENTRY_BYTES} more. */
+    /** Bytes of all entries of all maps, as the store's tree counts them. */
     static final long MAX_MAP_BYTES = 16 * 1024 * 1024;
-
-    /** What an entry of the map takes beside its key and value. */
-    static final int ENTRY_BYTES = 128;
 
     /** Less than this, and a short collection of garbage costs a process its locks. */
     static final int MIN_SESSION_MILLIS = 100;

@@ -3,11 +3,12 @@ package io.reactorraft.coordination;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.Consistency;
-import io.reactorraft.coordination.SharedEntries.Stored;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Put;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
+import io.reactorraft.coordination.store.Versioned;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,16 +18,19 @@ import reactor.core.publisher.Mono;
 
 /** The keys of one prefix as this process sees them. */
 final class LocalMap<V> implements SharedMap<V> {
+    /** Ends a prefix. A prefix does not have it, so no key belongs to two maps. */
+    private static final char SEPARATOR = '\0';
+
     private final String prefix;
     private final Codec<V> codec;
     private final Group group;
     private final Views views;
 
     LocalMap(String prefix, Codec<V> codec, Group group, Views views) {
-        if (prefix.indexOf(SharedEntries.SEPARATOR) >= 0) {
+        if (prefix.indexOf(SEPARATOR) >= 0) {
             throw new IllegalArgumentException("the prefix of a map has a character 0");
         }
-        this.prefix = prefix + SharedEntries.SEPARATOR;
+        this.prefix = prefix + SEPARATOR;
         this.codec = codec;
         this.group = group;
         this.views = views;
@@ -55,7 +59,7 @@ final class LocalMap<V> implements SharedMap<V> {
         return stored(key).map(Optional::of).defaultIfEmpty(Optional.empty()).flatMap(stored -> {
             Entry<V> before = stored.map(this::decode).orElse(null);
             V next = change.apply(before == null ? null : before.value());
-            if (stored.map(Stored::value).equals(Optional.ofNullable(next).map(this::encode))) {
+            if (stored.map(Versioned::value).equals(Optional.ofNullable(next).map(this::encode))) {
                 return Mono.just(Optional.ofNullable(before));
             }
             return propose(key, next, before == null ? 0L : (Long) before.revision())
@@ -79,8 +83,8 @@ final class LocalMap<V> implements SharedMap<V> {
     @Override
     public Flux<Map<String, Entry<V>>> watch() {
         return Flux.defer(() -> {
-            DecodedMap<V> latest = new DecodedMap<>(prefix, this::decode);
-            return views.of(state -> state.entries().under(prefix)).<Map<String, Entry<V>>>handle((stored, next) -> {
+            DecodedMap<V> latest = new DecodedMap<>(ByteString.copyFromUtf8(prefix), this::decode);
+            return views.of(CoordinationState::entries).<Map<String, Entry<V>>>handle((stored, next) -> {
                 if (latest.follow(stored)) {
                     next.next(latest.entries());
                 }
@@ -88,15 +92,17 @@ final class LocalMap<V> implements SharedMap<V> {
         });
     }
 
-    private Mono<Stored> stored(String key) {
-        return group.read(Consistency.LINEARIZABLE, state -> state.entries().get(prefix + key));
+    private Mono<Versioned> stored(String key) {
+        byte[] bytes = (prefix + key).getBytes(StandardCharsets.UTF_8);
+        return group.read(Consistency.LINEARIZABLE, state -> state.entries().get(bytes));
     }
 
     private ByteString encode(V value) {
         return ByteString.copyFrom(codec.encodeCommand(value));
     }
 
-    private Entry<V> decode(Stored stored) {
-        return new Entry<>(codec.decode(stored.value().asReadOnlyByteBuffer()), stored.revision());
+    private Entry<V> decode(Versioned stored) {
+        // A slice, because the value shares its array with the key.
+        return new Entry<>(codec.decode(stored.value().asReadOnlyByteBuffer().slice()), stored.revision());
     }
 }

@@ -6,6 +6,7 @@ import io.reactorraft.coordination.proto.SnapshotHeader;
 import io.reactorraft.coordination.proto.SnapshotPart;
 import io.reactorraft.coordination.proto.StoredHolding;
 import io.reactorraft.coordination.proto.StoredSession;
+import io.reactorraft.coordination.store.Versioned;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +41,8 @@ final class StateReader {
         part.getSessionsList().forEach(this::add);
         part.getHoldingsList().forEach(this::add);
         part.getEntriesList()
-                .forEach(stored -> state.entries()
-                        .put(stored.getKey(), new SharedEntries.Stored(stored.getValue(), stored.getRevision())));
+                .forEach(stored ->
+                        state.setEntry(stored.getKeyBytes(), new Versioned(stored.getValue(), stored.getRevision())));
         sessions += part.getSessionsCount();
         holdings += part.getHoldingsCount();
         entries += part.getEntriesCount();

@@ -1,5 +1,6 @@
 package io.reactorraft.coordination;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.reactorraft.coordination.HeldNames.Holding;
 import io.reactorraft.coordination.HeldNames.Request;
@@ -9,6 +10,7 @@ import io.reactorraft.coordination.proto.SnapshotPart;
 import io.reactorraft.coordination.proto.StoredEntry;
 import io.reactorraft.coordination.proto.StoredHolding;
 import io.reactorraft.coordination.proto.StoredSession;
+import io.reactorraft.coordination.store.StoreView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,12 +40,12 @@ final class StateWriter {
                 .setSessions(state.sessions().size())
                 .setHoldings(state.names(Kind.LOCK).all().size()
                         + state.names(Kind.LEADERSHIP).all().size())
-                .setEntries(state.entries().all().size()));
+                .setEntries(state.entries().size()));
         state.sessions().values().forEach(this::add);
         for (Kind kind : List.of(Kind.LOCK, Kind.LEADERSHIP)) {
             state.names(kind).all().forEach((name, holding) -> add(kind, name, holding));
         }
-        state.entries().all().forEach(this::add);
+        state.entries().under(ByteString.EMPTY).forEach(this::add);
         flush();
         return buffers;
     }
@@ -75,11 +77,11 @@ final class StateWriter {
         stored.addRequests(request.session()).addRequests(request.number());
     }
 
-    private void add(String key, SharedEntries.Stored entry) {
+    private void add(StoreView.Entry entry) {
         StoredEntry stored = StoredEntry.newBuilder()
-                .setKey(key)
-                .setValue(entry.value())
-                .setRevision(entry.revision())
+                .setKeyBytes(entry.key())
+                .setValue(entry.value().value())
+                .setRevision(entry.value().revision())
                 .build();
         part.addEntries(stored);
         count(stored);

@@ -12,6 +12,7 @@ import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Put;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
+import io.reactorraft.coordination.store.SortedTree;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -211,7 +212,7 @@ class CoordinationStateTest {
     @Test
     void theMapTakesSoMuch() {
         ByteString value = ByteString.copyFrom(new byte[Limits.MAX_VALUE_BYTES]);
-        int fit = (int) (Limits.MAX_MAP_BYTES / (Limits.MAX_VALUE_BYTES + Limits.ENTRY_BYTES + 2));
+        int fit = (int) (Limits.MAX_MAP_BYTES / SortedTree.empty().growth(new byte[2], value));
         for (int i = 0; i < fit; i++) {
             apply(put(String.valueOf((char) (0x100 + i)), value));
         }

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.store.SortedTree;
+import io.reactorraft.coordination.store.Versioned;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -43,17 +47,29 @@ class SharedMapTest {
     }
 
     @Test
-    void allWhoWatchAMapShareOneCopyOfIt() {
-        SharedEntries entries = new SharedEntries();
-        SharedEntries.Stored value = new SharedEntries.Stored(ByteString.EMPTY, 1);
-        entries.put("limits\0orders", value);
-        Map<String, SharedEntries.Stored> copy = entries.under("limits\0");
+    void aWatchDecodesOnlyWhatIsNewInItsOwnMap() {
+        List<Long> decoded = new ArrayList<>();
+        DecodedMap<Long> map = new DecodedMap<>(ByteString.copyFromUtf8("größen\0"), stored -> {
+            decoded.add(stored.revision());
+            return new Entry<>(0L, stored.revision());
+        });
+        SortedTree first = with(with(SortedTree.empty(), "größen\0ä", 1), "größen\0b", 2);
+        SortedTree besideIt = with(with(first, "farben\0a", 3), "größenwahn\0a", 4);
+        SortedTree replaced = with(besideIt, "größen\0b", 5);
 
-        entries.put("others\0orders", value);
-        assertThat(entries.under("limits\0")).isSameAs(copy);
-        entries.put("limits\0returns", value);
-        assertThat(entries.under("limits\0")).hasSize(2);
-        assertThat(copy).hasSize(1);
+        assertThat(map.follow(first)).isTrue();
+        assertThat(map.follow(besideIt)).isFalse();
+        assertThat(map.follow(replaced)).isTrue();
+        assertThat(map.entries()).containsOnlyKeys("ä", "b");
+        assertThat(decoded).containsExactlyInAnyOrder(1L, 2L, 5L);
+    }
+
+    @Test
+    void aCodecFindsItsValueAtTheBeginningOfTheBuffer() {
+        SharedMap<Long> absolute = one.map("absolute", Codec.of(Codec.int64()::encode, bytes -> bytes.getLong(0)));
+        absolute.put("a", 7L).block(PATIENCE);
+
+        assertThat(absolute.get("a").map(Entry::value).block(PATIENCE)).isEqualTo(7);
     }
 
     @Test
@@ -140,6 +156,10 @@ class SharedMapTest {
                 .expectNext(Set.of("one", "other", "third"))
                 .thenCancel()
                 .verify(PATIENCE);
+    }
+
+    private static SortedTree with(SortedTree tree, String key, long revision) {
+        return tree.with(ByteString.copyFromUtf8(key), new Versioned(ByteString.EMPTY, revision));
     }
 
     private static Map<String, Long> values(Map<String, Entry<Long>> entries) {

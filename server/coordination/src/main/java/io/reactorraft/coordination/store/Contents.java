@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Contents {
 
     private final History history = new History();
-    private SortedTree tree = SortedTree.empty();
-    private volatile long bytes;
+    private volatile SortedTree tree = SortedTree.empty();
 
     History history() {
         return history;
@@ -25,16 +24,6 @@ final class Contents {
         return history.last();
     }
 
-    /** What counts against the quota. */
-    long bytes() {
-        return bytes;
-    }
-
-    /** By how much setting the key would grow what counts against the quota. */
-    long growth(byte[] key, ByteString value) {
-        return weight(new Versioned(value, 0), key) - weight(tree.get(key), key);
-    }
-
     /** The next change: sets the key or, with null, takes its value away. */
     void change(ByteString key, @Nullable ByteString value) {
         long revision = revision() + 1;
@@ -43,27 +32,24 @@ final class Contents {
 
     /** A change that was made before. */
     void apply(Change change) {
-        byte[] key = change.key().toByteArray();
         Versioned after = change.value();
-        bytes = bytes + weight(after, key) - weight(tree.get(key), key);
         if (after == null) {
-            tree = tree.without(key);
-            history.add(change, tree);
+            advance(change, tree.without(change.key().toByteArray()));
         } else {
             SortedTree.Node entry = SortedTree.Node.of(change.key(), after);
-            tree = tree.with(entry);
-            history.add(new Change(change.revision(), entry.key(), entry.value()), tree); // shares what the tree holds
+            // The history shares the bytes that the tree holds.
+            advance(new Change(change.revision(), entry.key(), entry.value()), tree.with(entry));
         }
     }
 
-    private static long weight(@Nullable Versioned value, byte[] key) {
-        return value == null ? 0 : value.weight(key.length);
+    private void advance(Change change, SortedTree next) {
+        tree = next;
+        history.add(change, next);
     }
 
     /** Begins anew, with what was there at this revision. */
-    void reset(long revision, SortedTree loaded, long loadedBytes, long loadedHash) {
+    void reset(long revision, SortedTree loaded, long loadedHash) {
         tree = loaded;
-        bytes = loadedBytes;
         history.reset(revision, loaded, loadedHash);
     }
 

@@ -78,7 +78,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     /** What counts against the quota. Any thread. */
     public long bytes() {
-        return contents.bytes();
+        return contents.tree().bytes();
     }
 
     /** How many results are remembered for retries. Any thread; a moment old. */
@@ -177,8 +177,8 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         }
         if (command.hasPut()) {
             ByteString value = command.getPut().getValue();
-            long growth = contents.growth(keyBytes, value);
-            if (growth > 0 && contents.bytes() + growth > settings.getQuotaBytes()) {
+            long growth = contents.tree().growth(keyBytes, value);
+            if (growth > 0 && bytes() + growth > settings.getQuotaBytes()) {
                 return Result.newBuilder().setOutcome(Outcome.OVER_QUOTA).build();
             }
             changed(key, value);
@@ -265,7 +265,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
         return Mono.defer(() -> {
             history().loadBegins();
-            contents.reset(0, SortedTree.empty(), 0, 0);
+            contents.reset(0, SortedTree.empty(), 0);
             retries.reset(-1);
             Snapshots.Loader loader = new Snapshots.Loader(contents, retries);
             return snapshot.doOnNext(loader::add).then(Mono.fromRunnable(() -> {

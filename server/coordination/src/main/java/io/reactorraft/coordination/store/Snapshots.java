@@ -113,7 +113,6 @@ final class Snapshots {
         private final Retries retries;
         private @Nullable SnapshotHeader header;
         private SortedTree oldest = SortedTree.empty();
-        private long oldestBytes;
         private long oldestHash;
         private boolean began;
         private byte[] lastKey = new byte[0];
@@ -146,10 +145,10 @@ final class Snapshots {
                 throw damaged("keys out of order after " + oldest.size() + " entries");
             }
             lastKey = key;
-            Versioned value = new Versioned(entry.getValue(), entry.getRevision());
-            oldest = oldest.with(SortedTree.Node.of(entry.getKey(), value));
-            oldestBytes += value.weight(key.length);
-            oldestHash += Versioned.hash(entry.getKey(), value.revision(), value.valueHash());
+            SortedTree.Node node =
+                    SortedTree.Node.of(entry.getKey(), new Versioned(entry.getValue(), entry.getRevision()));
+            oldest = oldest.with(node);
+            oldestHash += node.hash();
         }
 
         private void add(StoredChange change) {
@@ -172,7 +171,7 @@ final class Snapshots {
         private void begin() {
             if (!began) {
                 began = true;
-                contents.reset(required().getCompacted(), oldest, oldestBytes, oldestHash);
+                contents.reset(required().getCompacted(), oldest, oldestHash);
             }
         }
 

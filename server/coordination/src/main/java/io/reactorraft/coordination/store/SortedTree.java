@@ -7,6 +7,10 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * changes go on.
  *
  * <p>Balanced by weight (Adams, with the parameters 3 and 2 that Hirai and Yamamoto proved to be right). Safe on any
- * thread.
+ * thread. Public for the shared map; the server reads it through {@link StoreView}.
  */
-final class SortedTree {
+public final class SortedTree {
 
     /** A subtree may weigh at most this many times its sibling. */
     private static final int MAX_RATIO = 3;
@@ -25,43 +29,67 @@ final class SortedTree {
     /** A single rotation will do while the inner grandchild weighs less than this many times the outer one. */
     private static final int SINGLE_ROTATION_RATIO = 2;
 
-    private static final SortedTree EMPTY = new SortedTree(null);
+    private static final SortedTree EMPTY = new SortedTree(null, 0);
 
     final @Nullable Node root;
 
-    private SortedTree(@Nullable Node root) {
+    private final long bytes;
+
+    private SortedTree(@Nullable Node root, long bytes) {
         this.root = root;
+        this.bytes = bytes;
     }
 
-    static SortedTree empty() {
+    public static SortedTree empty() {
         return EMPTY;
     }
 
-    int size() {
+    public int size() {
         return size(root);
     }
 
-    @Nullable
-    Versioned get(byte[] key) {
-        Node node = root;
-        while (node != null) {
-            int order = node.orderOf(key, key.length);
-            if (order == 0) {
-                return node.value();
-            }
-            node = order < 0 ? node.left : node.right;
-        }
-        return null;
+    /** What the entries take in memory, by a rule that is the same on every replica. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** By how much setting the key would grow {@link #bytes}. */
+    public long growth(byte[] key, ByteString value) {
+        return new Versioned(value, 0).weight(key.length) - bytesOf(find(key, key.length));
+    }
+
+    /** The hash of all keys, values and revisions; 0 if there are none. Reads all of them. */
+    public long hash() {
+        return nodesFrom(new byte[0]).mapToLong(Node::hash).sum();
+    }
+
+    public @Nullable Versioned get(byte[] key) {
+        Node node = find(key, key.length);
+        return node == null ? null : node.value();
+    }
+
+    /** This tree with the key set. */
+    public SortedTree with(ByteString key, Versioned value) {
+        return with(Node.of(key, value));
     }
 
     /** This tree with an entry that {@link Node#of} made, in place of another with the same key. */
     SortedTree with(Node entry) {
-        return new SortedTree(insert(root, entry));
+        long growth = bytesOf(entry) - bytesOf(find(entry.packed, entry.keyLength));
+        return new SortedTree(insert(root, entry), bytes + growth);
     }
 
     /** This tree without the key; this very tree where it has none. */
-    SortedTree without(byte[] key) {
-        return get(key) == null ? this : new SortedTree(delete(root, key, key.length));
+    public SortedTree without(byte[] key) {
+        Node node = find(key, key.length);
+        return node == null ? this : new SortedTree(delete(root, key, key.length), bytes - bytesOf(node));
+    }
+
+    /** The entries whose keys begin with the prefix, in the order of their keys. */
+    public Stream<StoreView.Entry> under(ByteString prefix) {
+        return nodesFrom(prefix.toByteArray())
+                .map(node -> new StoreView.Entry(node.key(), node.value()))
+                .takeWhile(entry -> entry.key().startsWith(prefix));
     }
 
     Iterator<Node> ascending() {
@@ -71,6 +99,28 @@ final class SortedTree {
     /** Those from this key on, itself included, in the order of their keys. */
     Iterator<Node> ascendingFrom(byte[] key) {
         return new Ascending(root, key);
+    }
+
+    private Stream<Node> nodesFrom(byte[] key) {
+        return StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(ascendingFrom(key), Spliterator.ORDERED), false);
+    }
+
+    /** The first bytes of {@code key} are the key. */
+    private @Nullable Node find(byte[] key, int length) {
+        Node node = root;
+        while (node != null) {
+            int order = node.orderOf(key, length);
+            if (order == 0) {
+                return node;
+            }
+            node = order < 0 ? node.left : node.right;
+        }
+        return null;
+    }
+
+    private static long bytesOf(@Nullable Node entry) {
+        return entry == null ? 0 : entry.value().weight(entry.keyLength);
     }
 
     private static int size(@Nullable Node node) {
@@ -195,6 +245,12 @@ final class SortedTree {
             return new Versioned(
                     UnsafeByteOperations.unsafeWrap(packed, from, packed.length - from),
                     ByteBuffer.wrap(packed).getLong(keyLength));
+        }
+
+        /** The hash of this entry alone. Reads all of its value. */
+        long hash() {
+            Versioned value = value();
+            return Versioned.hash(key(), value.revision(), value.valueHash());
         }
 
         @Nullable
