@@ -7,6 +7,7 @@ import io.reactorraft.coordination.proto.End;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Release;
+import io.reactorraft.coordination.serving.ClientSessions;
 
 /** Makes the commands of sessions, locks and leaderships. */
 final class Commands {

@@ -7,7 +7,7 @@ import com.google.protobuf.Parser;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
-import io.reactorraft.StateMachine;
+import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.HeldNames.Request;
 import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Command;
@@ -18,6 +18,8 @@ import io.reactorraft.coordination.proto.Put;
 import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
+import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.coordination.serving.ServedState;
 import io.reactorraft.coordination.store.SortedTree;
 import io.reactorraft.coordination.store.Versioned;
 import java.io.UncheckedIOException;
@@ -40,7 +42,7 @@ import reactor.core.publisher.Mono;
  * <p>Time plays no part in it. A session ends by a command, which names the last heartbeat that its proposer knew. If a later one has
  * come, nothing happens.
  */
-final class CoordinationState implements StateMachine<Command, Result> {
+final class CoordinationState implements ServedState {
     private static final Codec<Command> COMMANDS = codec(Command.parser());
     private static final Codec<Result> RESULTS = codec(Result.parser());
 
@@ -129,6 +131,11 @@ final class CoordinationState implements StateMachine<Command, Result> {
 
     void setEntry(ByteString key, Versioned value) {
         entries = entries.with(key, value);
+    }
+
+    @Override
+    public ClientSessions clientSessions(RaftNode<?, ?> node) {
+        return new GroupSessions(new PartGroup(node), Workers.start(node.id())).start();
     }
 
     @Override

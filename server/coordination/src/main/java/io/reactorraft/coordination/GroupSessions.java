@@ -4,6 +4,7 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.coordination.serving.ClientSessions;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,10 @@ final class GroupSessions implements ClientSessions {
 
     @Override
     public Mono<Answer> open(String client, Duration time) {
-        requireLength("the name of a client", client);
+        if (client.isEmpty() || client.length() > MAX_NAME) {
+            throw new IllegalArgumentException(
+                    "the name of a client has 1 to " + MAX_NAME + " characters, got " + client.length());
+        }
         long millis = time.toMillis();
         if (millis < Limits.MIN_CLIENT_SESSION_MILLIS || millis > Limits.MAX_SESSION_MILLIS) {
             throw new IllegalArgumentException("a session lasts " + Limits.MIN_CLIENT_SESSION_MILLIS / 1_000 + " s to "
@@ -162,12 +166,5 @@ final class GroupSessions implements ClientSessions {
             case CHANGED, UNRECOGNIZED ->
                 throw new IllegalStateException("an outcome of a later version: " + result.getOutcomeValue());
         };
-    }
-
-    static void requireLength(String what, String text) {
-        if (text.isEmpty() || text.length() > Limits.MAX_NAME) {
-            throw new IllegalArgumentException(
-                    what + " has 1 to " + Limits.MAX_NAME + " characters, got " + text.length());
-        }
     }
 }

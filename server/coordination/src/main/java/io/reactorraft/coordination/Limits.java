@@ -1,9 +1,11 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.coordination.serving.ClientSessions;
+
 /** What the replicated state is bounded by. Every replica must refuse the same command, so these are not settings. */
 final class Limits {
     /** Characters of the name of a lock or leadership, of a key and of an instance. */
-    static final int MAX_NAME = 512;
+    static final int MAX_NAME = ClientSessions.MAX_NAME;
 
     /** Processes that may use the coordination at a time. */
     static final int MAX_SESSIONS = 1_000;

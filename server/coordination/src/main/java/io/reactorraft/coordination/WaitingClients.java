@@ -1,9 +1,9 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.ClientSessions.Answer;
-import io.reactorraft.coordination.ClientSessions.Outcome;
 import io.reactorraft.coordination.HeldNames.Request;
+import io.reactorraft.coordination.serving.ClientSessions.Answer;
+import io.reactorraft.coordination.serving.ClientSessions.Outcome;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -9,7 +9,7 @@
  * its snapshots.
  * <li>{@code Owner}: this process as an owner. {@code SessionKeeper} keeps its session alive, and each {@code Claim} is a request for a name.
  * <li>{@code SessionExpiry}: ends the sessions of others.
- * <li>{@code GroupSessions} and {@code WaitingClients}: the {@link io.reactorraft.coordination.ClientSessions} that a server offers.
+ * <li>{@code GroupSessions} and {@code WaitingClients}: the {@link io.reactorraft.coordination.serving.ClientSessions} that a server offers.
  * <li>{@code LocalLock}, {@code BlockingLock}, {@code LocalElection} and {@code LocalMap}: what the application calls. {@code Views} shows
  * them changes.
  * </ul>

@@ -3,7 +3,7 @@ package io.reactorraft.server;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
-import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.serving.ServedState;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
@@ -26,13 +26,13 @@ interface Nodes {
      * @throws IllegalArgumentException where the configuration contradicts itself
      */
     RaftNode<Command, Result> create(
-            ServerConfig config, @Nullable String httpUrl, KeyValueStore store, RaftMetrics metrics);
+            ServerConfig config, @Nullable String httpUrl, KeyValueStore store, ServedState locks, RaftMetrics metrics);
 
     /** With this transport, which the caller closes, and the log on the class path. */
     static Nodes real(RSocketTransport transport) {
-        return (config, httpUrl, store, metrics) -> {
+        return (config, httpUrl, store, locks, metrics) -> {
             RaftNodeBuilder<Command, Result> builder = RaftNode.builder(config.id(), store)
-                    .part("coordination", Coordination.state())
+                    .part("coordination", locks)
                     .dataDir(config.dataDir())
                     .clusterId(config.clusterId())
                     .members(config.initialCluster())

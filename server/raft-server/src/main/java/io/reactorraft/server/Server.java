@@ -4,7 +4,8 @@ import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
-import io.reactorraft.coordination.ClientSessions;
+import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.coordination.serving.ServedState;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.coordination.store.proto.Command;
@@ -50,6 +51,7 @@ public final class Server {
     private final ServerConfig config;
     private final Nodes nodes;
     private final String version;
+    private final ServedState locks = ServedState.create();
     private final KeyValueStore store = new KeyValueStore();
 
     /** One thread: it tells watchers, and compares replicas. */
@@ -119,7 +121,7 @@ public final class Server {
                 .flatMap(opened -> {
                     RaftNode<Command, Result> created = create(opened);
                     node.set(created);
-                    ClientSessions sessions = ClientSessions.of(created);
+                    ClientSessions sessions = locks.clientSessions(created);
                     return created.start().then(Mono.fromSupplier(() -> {
                         run(new Replica(created, store, watches, sessions, config.clusterId()));
                         return new Ready(config.id(), opened.address(), config.peerListen());
@@ -166,7 +168,7 @@ public final class Server {
 
     private RaftNode<Command, Result> create(HttpApi opened) {
         try {
-            return nodes.create(config, httpUrl(opened.address()), store, metrics.node());
+            return nodes.create(config, httpUrl(opened.address()), store, locks, metrics.node());
         } catch (IllegalArgumentException contradictory) {
             throw new WrongConfigurationException(contradictory);
         }

@@ -17,7 +17,8 @@ import io.reactorraft.Role;
 import io.reactorraft.Session;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
-import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.coordination.serving.ServedState;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
@@ -48,7 +49,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
     public final FakeMembership membership = new FakeMembership();
 
     private final KeyValueStore store;
-    private final StateMachine<?, ?> locks = Coordination.state();
+    private final ServedState locks;
     private final Scheduler applyThread = Schedulers.newSingle("fake-apply", true);
     private final Sinks.Many<Leadership> leadership;
     private final Sinks.One<Ending> closed = Sinks.one();
@@ -66,7 +67,12 @@ public final class FakeNode implements RaftNode<Command, Result> {
     private long index;
 
     public FakeNode(KeyValueStore store) {
+        this(store, ServedState.create());
+    }
+
+    FakeNode(KeyValueStore store, ServedState locks) {
         this.store = store;
+        this.locks = locks;
         this.leadership = Sinks.many().replay().latestOrDefault(current);
     }
 
@@ -74,6 +80,11 @@ public final class FakeNode implements RaftNode<Command, Result> {
     public FakeNode before(Mono<Void> gate) {
         before = gate;
         return this;
+    }
+
+    /** The sessions of its clients; ask once. */
+    public ClientSessions clientSessions() {
+        return locks.clientSessions(this);
     }
 
     /** The log's time from now on. */

@@ -19,8 +19,8 @@ public final class FakeServers {
 
     /** The same behind these files. */
     public static Server whole(SecurityFiles security) {
-        return new Server(config(security), "1.2.3", (ignored, url, store, metrics) -> {
-            FakeNode node = new FakeNode(store);
+        return new Server(config(security), "1.2.3", (ignored, url, store, locks, metrics) -> {
+            FakeNode node = new FakeNode(store, locks);
             node.time(Instant.now());
             return node;
         });
@@ -28,7 +28,7 @@ public final class FakeServers {
 
     /** A server on a free port, not yet started. */
     public static Server around(FakeNode node) {
-        return new Server(config(SecurityFiles.NONE), "1.2.3", (ignored, url, store, metrics) -> node);
+        return new Server(config(SecurityFiles.NONE), "1.2.3", (ignored, url, store, locks, metrics) -> node);
     }
 
     private static ServerConfig config(SecurityFiles security) {

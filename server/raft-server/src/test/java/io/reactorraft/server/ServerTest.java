@@ -189,7 +189,7 @@ class ServerTest {
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
                 null);
-        return new Server(config, "1.2.3", (ignored, url, store, metrics) -> {
+        return new Server(config, "1.2.3", (ignored, url, store, locks, metrics) -> {
             toldUrl.set(url);
             return node;
         });

@@ -10,7 +10,7 @@ import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
 import io.reactorraft.SnapshotMeta;
-import io.reactorraft.coordination.ClientSessions;
+import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.store.Change;
 import io.reactorraft.coordination.store.Divergence;
 import io.reactorraft.coordination.store.StoreView;

@@ -1,8 +1,8 @@
 package io.reactorraft.server.api;
 
-import io.reactorraft.coordination.ClientSessions.Answer;
-import io.reactorraft.coordination.ClientSessions.Outcome;
-import io.reactorraft.coordination.ClientSessions.Request;
+import io.reactorraft.coordination.serving.ClientSessions.Answer;
+import io.reactorraft.coordination.serving.ClientSessions.Outcome;
+import io.reactorraft.coordination.serving.ClientSessions.Request;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;

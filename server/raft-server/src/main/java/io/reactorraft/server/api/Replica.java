@@ -2,7 +2,7 @@ package io.reactorraft.server.api;
 
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
-import io.reactorraft.coordination.ClientSessions;
+import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.store.Divergence;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;

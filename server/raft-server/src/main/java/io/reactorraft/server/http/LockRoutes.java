@@ -1,9 +1,9 @@
 package io.reactorraft.server.http;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.ClientSessions;
-import io.reactorraft.coordination.ClientSessions.Kind;
-import io.reactorraft.coordination.ClientSessions.Request;
+import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.coordination.serving.ClientSessions.Kind;
+import io.reactorraft.coordination.serving.ClientSessions.Request;
 import io.reactorraft.server.Durations;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.LockAnswers;

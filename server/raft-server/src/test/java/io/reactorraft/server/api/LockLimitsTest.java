@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.ClientSessions;
-import io.reactorraft.coordination.ClientSessions.Answer;
-import io.reactorraft.coordination.ClientSessions.Holder;
-import io.reactorraft.coordination.ClientSessions.Kind;
-import io.reactorraft.coordination.ClientSessions.Outcome;
-import io.reactorraft.coordination.ClientSessions.Request;
+import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.coordination.serving.ClientSessions.Answer;
+import io.reactorraft.coordination.serving.ClientSessions.Holder;
+import io.reactorraft.coordination.serving.ClientSessions.Kind;
+import io.reactorraft.coordination.serving.ClientSessions.Outcome;
+import io.reactorraft.coordination.serving.ClientSessions.Request;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.server.FakeNode;
 import java.time.Duration;
@@ -23,7 +23,7 @@ class LockLimitsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final FakeNode node = new FakeNode(new KeyValueStore());
-    private final ClientSessions sessions = ClientSessions.of(node);
+    private final ClientSessions sessions = node.clientSessions();
 
     @AfterEach
     void stop() {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
-import io.reactorraft.coordination.ClientSessions;
 import io.reactorraft.coordination.store.ClientBytes;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.IdempotencyKey;
@@ -43,7 +42,7 @@ class TimeAheadTest {
         UUID key = new UUID(NOW.toEpochMilli() << 16 | 7 << 12, 1);
         Command put = Commands.put(Key.of("a"), ByteString.EMPTY, Commands.always());
         Watches watches = new Watches(store, Schedulers.parallel(), ClientBytes.ofProcess());
-        Replica replica = new Replica(asked, store, watches, ClientSessions.of(node), "test");
+        Replica replica = new Replica(asked, store, watches, node.clientSessions(), "test");
         Operations.change(replica, Commands.once(IdempotencyKey.bytes(key), put), SOON)
                 .as(StepVerifier::create)
                 .expectErrorMatches(refused -> refused instanceof Problem problem

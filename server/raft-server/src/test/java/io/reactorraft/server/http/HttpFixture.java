@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import io.reactorraft.coordination.ClientSessions;
 import io.reactorraft.coordination.store.ClientBytes;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;
@@ -97,7 +96,7 @@ final class HttpFixture implements AutoCloseable {
 
     /** The same, while the node still gets what the group has. */
     HttpFixture behind() {
-        Replica replica = new Replica(node, store, watches, ClientSessions.of(node), "test");
+        Replica replica = new Replica(node, store, watches, node.clientSessions(), "test");
         metrics.show(replica);
         gate.open(replica);
         return this;

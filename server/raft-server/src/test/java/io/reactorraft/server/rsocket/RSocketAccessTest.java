@@ -8,7 +8,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.reactorraft.coordination.ClientSessions;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.server.FakeNode;
@@ -80,7 +79,7 @@ class RSocketAccessTest {
                 RSocketFace.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.door("rsocket"))
                         .block(SOON));
         FakeNode node = new FakeNode(store);
-        gate.open(new Replica(node, store, watches, ClientSessions.of(node), "test"));
+        gate.open(new Replica(node, store, watches, node.clientSessions(), "test"));
     }
 
     @AfterEach

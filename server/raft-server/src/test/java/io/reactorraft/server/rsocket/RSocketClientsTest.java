@@ -10,7 +10,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
-import io.reactorraft.coordination.ClientSessions;
 import io.reactorraft.coordination.store.ClientBytes;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.Key;
@@ -87,7 +86,7 @@ class RSocketClientsTest {
                     .block(SOON));
 
     RSocketClientsTest() {
-        gate.open(new Replica(node, store, watches, ClientSessions.of(node), "test"));
+        gate.open(new Replica(node, store, watches, node.clientSessions(), "test"));
     }
 
     @AfterEach

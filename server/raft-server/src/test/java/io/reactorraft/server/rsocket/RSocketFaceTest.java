@@ -10,7 +10,6 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.reactorraft.RaftException;
 import io.reactorraft.Role;
-import io.reactorraft.coordination.ClientSessions;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.server.FakeNode;
@@ -70,7 +69,7 @@ class RSocketFaceTest {
             .block(SOON));
 
     RSocketFaceTest() {
-        gate.open(new Replica(node, store, watches, ClientSessions.of(node), "test"));
+        gate.open(new Replica(node, store, watches, node.clientSessions(), "test"));
     }
 
     @AfterEach

@@ -1,4 +1,4 @@
-package io.reactorraft.coordination;
+package io.reactorraft.coordination.serving;
 
 import io.reactorraft.RaftNode;
 import java.time.Duration;
@@ -18,16 +18,7 @@ import reactor.core.publisher.Mono;
 public interface ClientSessions {
 
     /** Characters that the name of a lock, a leadership or a client may have. */
-    int MAX_NAME = Limits.MAX_NAME;
-
-    /**
-     * The sessions, as this node offers them. Make them once on each node. They end with it.
-     *
-     * @throws IllegalArgumentException if the node was built without {@link Coordination#state}
-     */
-    static ClientSessions of(RaftNode<?, ?> node) {
-        return new GroupSessions(new PartGroup(node), Workers.start(node.id())).start();
-    }
+    int MAX_NAME = 512;
 
     /**
      * Opens a session. If the answer is lost, the session ends by itself.
@@ -71,7 +62,9 @@ public interface ClientSessions {
      */
     record Request(Kind kind, String name, long session, long number) {
         public Request {
-            GroupSessions.requireLength("a name", name);
+            if (name.isEmpty() || name.length() > MAX_NAME) {
+                throw new IllegalArgumentException("a name has 1 to " + MAX_NAME + " characters, got " + name.length());
+            }
             if (number < 1) {
                 throw new IllegalArgumentException("requests are numbered from 1 on, got " + number);
             }
