@@ -139,6 +139,11 @@ final class CoordinationState implements ServedState {
     }
 
     @Override
+    public long hash() {
+        return StateHash.of(this);
+    }
+
+    @Override
     public Codec<Command> commandCodec() {
         return COMMANDS;
     }

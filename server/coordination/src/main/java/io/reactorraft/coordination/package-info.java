@@ -6,7 +6,7 @@
  * <ul>
  * <li>{@code CoordinationState}: what all instances agree on. {@code HeldNames} has the queues, {@code ClosedRequests} what must never be
  * granted, {@code Numbers} the one counter. The map is a tree of the package {@code store}. {@code StateWriter} and {@code StateReader} make
- * its snapshots.
+ * its snapshots, and {@code StateHash} the hash by which replicas are compared.
  * <li>{@code Owner}: this process as an owner. {@code SessionKeeper} keeps its session alive, and each {@code Claim} is a request for a name.
  * <li>{@code SessionExpiry}: ends the sessions of others.
  * <li>{@code GroupSessions} and {@code WaitingClients}: the {@link io.reactorraft.coordination.serving.ClientSessions} that a server offers.

@@ -14,8 +14,10 @@ import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.store.SortedTree;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
@@ -219,6 +221,49 @@ class CoordinationStateTest {
         assertRejected(put("z", value), "the shared map is full");
         apply(put("\u0100", ByteString.EMPTY));
         apply(put("z", value));
+    }
+
+    @Test
+    void theHashIsZeroUntilTheCoordinationIsUsed() {
+        state.begunAnew(1);
+        assertThat(apply(Commands.beat(7)).getOutcome()).isEqualTo(Outcome.NO_SESSION);
+
+        assertThat(state.hash()).isZero();
+        assertThat(restored(state).hash()).isZero();
+    }
+
+    @Test
+    void everyChangeAltersTheHashAndASnapshotKeepsIt() {
+        long one = open("one");
+        long other = open("other");
+        List<Runnable> changes = List.of(
+                () -> apply(Commands.beat(one)),
+                () -> acquire(one, 1, "stock"),
+                () -> acquire(other, 1, "stock"),
+                () -> release(other, 5, "never asked for"),
+                () -> release(one, 1, "stock"),
+                () -> put("limit", "5"),
+                () -> apply(Commands.end(other)),
+                () -> apply(Commands.end(one)),
+                () -> state.begunAnew(1));
+        Set<Long> seen = new HashSet<>(List.of(0L, state.hash()));
+        for (Runnable change : changes) {
+            change.run();
+            assertThat(seen.add(state.hash()))
+                    .as("change %d", changes.indexOf(change))
+                    .isTrue();
+            assertThat(restored(state).hash()).isEqualTo(state.hash());
+        }
+    }
+
+    @Test
+    void replicasWithAnotherValueInTheMapHaveAnotherHash() {
+        CoordinationState other = restored(state);
+        put("limit", "5");
+        other.apply(new Committed<>(1, index, BEGIN.plusMillis(index), 1, put("limit", ByteString.copyFromUtf8("6"))));
+
+        assertThat(other.numbers().latest()).isEqualTo(state.numbers().latest());
+        assertThat(other.hash()).isNotEqualTo(state.hash());
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.reactorraft.server;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.Role;
+import io.reactorraft.coordination.serving.ServedState;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.Divergence;
 import io.reactorraft.server.api.Replica;
@@ -14,7 +16,7 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Has the replicas compare their states now and then: the leader asks by an entry of the log, every member reports what it
- * noted there, and whoever differs is named by all. A quiet store is not asked about twice.
+ * noted there, and whoever differs is named by all. A quiet state is not asked about twice.
  */
 final class ReplicaCheck {
 
@@ -27,17 +29,22 @@ final class ReplicaCheck {
     private static final Duration LOOK = Duration.ofSeconds(5);
 
     private final Replica replica;
-    private long askedAtRevision = -1;
+    private final ServedState locks;
+    private @Nullable Seen askedAt;
     private long reportedIndex = -1;
     private @Nullable Divergence told;
 
-    private ReplicaCheck(Replica replica) {
+    /** Changes when the store or the locks do. */
+    private record Seen(long revision, long hashOfLocks) {}
+
+    ReplicaCheck(Replica replica, ServedState locks) {
         this.replica = replica;
+        this.locks = locks;
     }
 
     /** Until it is cancelled; never fails. A question or report that does not get through is made again. */
-    static Mono<Void> run(Replica replica, Scheduler scheduler) {
-        ReplicaCheck check = new ReplicaCheck(replica);
+    static Mono<Void> run(Replica replica, ServedState locks, Scheduler scheduler) {
+        ReplicaCheck check = new ReplicaCheck(replica, locks);
         Flux<Void> asking = Flux.interval(INTERVAL, scheduler)
                 .onBackpressureDrop()
                 .concatMap(tick -> check.ask().onErrorComplete(), 1);
@@ -47,16 +54,16 @@ final class ReplicaCheck {
         return Flux.merge(asking, reporting).then().onErrorComplete(); // stopped before it began
     }
 
-    /** Where this member leads, and the store moved since it last asked. */
-    private Mono<Void> ask() {
-        long revision = replica.store().revision();
-        boolean leads = replica.node().status().leadership().role() == Role.LEADER;
-        if (!leads || revision == askedAtRevision) {
+    /** Where this member leads, and the state moved since it last asked. */
+    Mono<Void> ask() {
+        if (replica.node().status().leadership().role() != Role.LEADER) {
             return Mono.empty();
         }
         return replica.node()
-                .propose(Commands.requestHashes())
-                .doOnNext(applied -> askedAtRevision = revision)
+                .read(Consistency.STALE, () -> new Seen(replica.store().revision(), locks.hash()))
+                .filter(seen -> !seen.equals(askedAt))
+                .flatMap(
+                        seen -> replica.node().propose(Commands.requestHashes()).doOnNext(applied -> askedAt = seen))
                 .then();
     }
 
@@ -65,7 +72,7 @@ final class ReplicaCheck {
         tell();
         return replica.node()
                 .read(
-                        io.reactorraft.Consistency.STALE,
+                        Consistency.STALE,
                         () -> replica.store().hashReport(replica.node().id()))
                 .filter(report -> report.getHashReport().getIndex() != reportedIndex)
                 .flatMap(report -> replica.node()

@@ -52,7 +52,7 @@ public final class Server {
     private final Nodes nodes;
     private final String version;
     private final ServedState locks = ServedState.create();
-    private final KeyValueStore store = new KeyValueStore();
+    private final KeyValueStore store = new KeyValueStore(locks::hash);
 
     /** One thread: it tells watchers, and compares replicas. */
     private final Scheduler background = Schedulers.newSingle("raft-watch", true);
@@ -136,7 +136,7 @@ public final class Server {
                 .readIndex(Consistency.LINEARIZABLE)
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, CATCH_UP))
                 .subscribe(index -> gate.caughtUp()));
-        checks.add(ReplicaCheck.run(replica, background).subscribe());
+        checks.add(ReplicaCheck.run(replica, locks, background).subscribe());
         checks.add(MemoryCheck.run(store, background).subscribe());
         checks.add(CertificateExpiry.watch(config.ports().security(), metrics.security()::expires)
                 .subscribe());

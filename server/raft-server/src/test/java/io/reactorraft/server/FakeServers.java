@@ -31,7 +31,7 @@ public final class FakeServers {
         return new Server(config(SecurityFiles.NONE), "1.2.3", (ignored, url, store, locks, metrics) -> node);
     }
 
-    private static ServerConfig config(SecurityFiles security) {
+    static ServerConfig config(SecurityFiles security) {
         return new ServerConfig(
                 "n1",
                 Path.of("unused"),

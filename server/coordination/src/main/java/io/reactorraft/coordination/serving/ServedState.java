@@ -20,4 +20,10 @@ public interface ServedState extends StateMachine<Command, Result> {
      * @throws IllegalArgumentException if the node was built without the coordination
      */
     ClientSessions clientSessions(RaftNode<?, ?> node);
+
+    /**
+     * The hash of the whole state; equal on replicas that applied the same entries. It is 0 until the coordination is first used, so a
+     * replica agrees with those of a release that has none. Reads all of the state, on the apply thread.
+     */
+    long hash();
 }

@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
  *
  * <p>A set of things is hashed as the sum of their hashes, so that adding and removing one costs no more than that one.
  */
-final class Digest {
+public final class Digest {
 
     /** Odd, and half of their bits set: multiplying by them spreads each bit over all higher ones. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
@@ -19,12 +19,14 @@ final class Digest {
 
     private long state;
 
+    private Digest() {}
+
     /** Begins a hash; things of different kinds get different domains, lest one passes for the other. */
-    static Digest of(int domain) {
+    public static Digest of(int domain) {
         return new Digest().add(domain);
     }
 
-    Digest add(long value) {
+    public Digest add(long value) {
         state = mixed((state ^ value) * SPREAD);
         return this;
     }
@@ -33,7 +35,7 @@ final class Digest {
         return add(ByteBuffer.wrap(bytes));
     }
 
-    Digest add(ByteString bytes) {
+    public Digest add(ByteString bytes) {
         return add(bytes.asReadOnlyByteBuffer());
     }
 
@@ -50,7 +52,7 @@ final class Digest {
         return add(rest);
     }
 
-    long value() {
+    public long value() {
         return mixed(state);
     }
 

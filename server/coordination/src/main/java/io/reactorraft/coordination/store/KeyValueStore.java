@@ -18,6 +18,7 @@ import io.reactorraft.coordination.store.proto.SnapshotHeader;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -38,8 +39,23 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     private final Contents contents = new Contents();
     private final Retries retries = new Retries();
     private final Hashes hashes = new Hashes();
+    private final LongSupplier hashOfParts;
     private volatile Settings settings = StoreSettings.AT_FIRST;
     private volatile Runnable listener = () -> {};
+
+    /** A store that is all of its group's state. */
+    public KeyValueStore() {
+        this(() -> 0);
+    }
+
+    /**
+     * A store beside other parts of the state.
+     *
+     * @param hashOfParts is asked on the apply thread, and compared between replicas with {@link #hash}; 0 adds nothing
+     */
+    public KeyValueStore(LongSupplier hashOfParts) {
+        this.hashOfParts = hashOfParts;
+    }
 
     /** Is told, on the apply thread, that {@link #history} went on; it must be quick. Set before the node starts. */
     void onChange(Runnable told) {
@@ -128,7 +144,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
             case PUT, DELETE -> command.getIdempotencyKey().isEmpty() ? change(entry) : once(entry, now);
             case SETTINGS -> set(entry, command.getSettings());
             case HASH_REQUEST -> {
-                hashes.requested(entry.index(), hash());
+                hashes.requested(entry.index(), hash() + hashOfParts.getAsLong());
                 yield done(entry).build();
             }
             case HASH_REPORT -> {
