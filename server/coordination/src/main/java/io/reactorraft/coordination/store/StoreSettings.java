@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreSettings {
 
     /** The highest version of the rules that this code knows. */
-    public static final int HIGHEST_VERSION = 1;
+    static final int HIGHEST_VERSION = 1;
 
     /** What holds until an entry says otherwise. */
     public static final Settings AT_FIRST = Settings.newBuilder()

@@ -38,7 +38,7 @@ public final class Watches {
     public static final int MAX_WATCHERS = 20_000;
 
     /** Of one client, so that it cannot take all places. */
-    public static final int MAX_OF_CLIENT = MAX_WATCHERS / 8 * 7;
+    static final int MAX_OF_CLIENT = MAX_WATCHERS / 8 * 7;
 
     /** The time between two bookmarks of a quiet watch. */
     static final Duration BOOKMARK = Duration.ofSeconds(10);
