@@ -3,7 +3,10 @@ package io.reactorraft.wal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.LongBuffer;
 import java.nio.channels.FileChannel;
+import java.util.Arrays;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +38,15 @@ final class RepairNote {
     private static final int HEAD = 36;
     private static final int PAGE = SegmentWriter.PAGE;
     private static final long MASK = 0xA5A5_A5A5_A5A5_A5A5L;
+    private static final byte[] ZEROS = new byte[PAGE];
 
     private final CRC32C crc = new CRC32C();
     private final byte[] seed;
+
+    /** Arrays, as the compiler then works on many words at once. */
+    private final long[] parity = new long[PAGE / Long.BYTES];
+
+    private final long[] words = new long[PAGE / Long.BYTES];
 
     RepairNote(long seed) {
         this.seed = ByteBuffer.allocate(Long.BYTES)
@@ -59,7 +68,7 @@ final class RepairNote {
     }
 
     /**
-     * Adds the note to a buffer with the pages that it covers.
+     * Adds the note to a buffer with the pages that it covers. Zeros fill the last one.
      *
      * @param covered up to the end of the document
      * @param start where the first page is going to stand in the file
@@ -71,19 +80,14 @@ final class RepairNote {
             return at;
         }
         int pages = pages(covered);
-        int parity = at + HEAD + pages * Integer.BYTES;
-        int end = parity + Math.min(covered, PAGE);
-        int whole = at + ((end - at + PAGE - 1) & -PAGE);
-        buffer.clear();
-        for (int i = parity; i < whole; i += Integer.BYTES) {
-            buffer.putInt(i, i < end ? (int) MASK : 0);
-        }
+        int parityAt = at + HEAD + pages * Integer.BYTES;
+        int end = parityAt + Math.min(covered, PAGE);
+        int whole = at + pages(end - at) * PAGE;
         for (int page = 0; page < pages; page++) {
-            int from = page * PAGE;
-            int bytes = Math.min(covered - from, PAGE);
-            buffer.putInt(at + HEAD + page * Integer.BYTES, checksum(buffer, from, bytes));
-            add(buffer, from, bytes, buffer, parity);
+            buffer.putInt(at + HEAD + page * Integer.BYTES, checksum(buffer, page, covered));
         }
+        words(buffer, parityAt).put(parity(buffer, pages));
+        buffer.put(end, ZEROS, 0, whole - end);
         buffer.putLong(at, MAGIC)
                 .putInt(at + 12, end - at)
                 .putLong(at + 16, lastRecord)
@@ -116,8 +120,7 @@ final class RepairNote {
                     && covered > 0
                     && covered <= MAX_COVERED
                     && place(start + covered) == at
-                    && head.getInt(12) > HEAD
-                    && head.getInt(12) <= MAX_BYTES;
+                    && head.getInt(12) == HEAD + pages(covered) * Integer.BYTES + Math.min(covered, PAGE);
             if (isOfLaterRecord) {
                 ByteBuffer note = FileWindow.read(file, at, head.getInt(12));
                 boolean isWhole = note != null
@@ -131,52 +134,54 @@ final class RepairNote {
         return null;
     }
 
-    private @Nullable Mended mend(ByteBuffer note, ByteBuffer covered, long start) {
-        int pages = pages(covered.capacity());
-        ByteBuffer parity = note.position(HEAD + pages * Integer.BYTES).slice().order(ByteOrder.LITTLE_ENDIAN);
-        note.clear();
-        int damaged = -1;
-        for (int page = 0; page < pages; page++) {
-            int from = page * PAGE;
-            int bytes = Math.min(covered.capacity() - from, PAGE);
-            if (checksum(covered, from, bytes) == note.getInt(HEAD + page * Integer.BYTES)) {
-                add(covered, from, bytes, parity, 0);
-            } else if (damaged >= 0) {
-                return null;
-            } else {
-                damaged = page;
-            }
-        }
-        if (damaged < 0) {
+    private @Nullable Mended mend(ByteBuffer note, ByteBuffer found, long start) {
+        int covered = found.capacity();
+        int pages = pages(covered);
+        ByteBuffer padded = ByteBuffer.allocate((pages + 1) * PAGE).put(found);
+        padded.put(pages * PAGE, note, HEAD + pages * Integer.BYTES, Math.min(covered, PAGE));
+        int[] damaged = IntStream.range(0, pages)
+                .filter(page -> checksum(padded, page, covered) != note.getInt(HEAD + page * Integer.BYTES))
+                .toArray();
+        if (damaged.length != 1) {
             return null;
         }
-        ByteBuffer right = ByteBuffer.allocate(Math.min(covered.capacity() - damaged * PAGE, PAGE))
-                .order(ByteOrder.LITTLE_ENDIAN);
-        for (int i = 0; i < right.capacity(); i += Integer.BYTES) {
-            right.putInt(i, parity.getInt(i) ^ (int) MASK);
-        }
-        boolean isWhole = checksum(right, 0, right.capacity()) == note.getInt(HEAD + damaged * Integer.BYTES);
-        return isWhole ? new Mended(start + (long) damaged * PAGE, right) : null;
+        int page = damaged[0];
+        padded.put(page * PAGE, ZEROS);
+        words(padded, page * PAGE).put(parity(padded, pages + 1));
+        boolean isWhole = checksum(padded, page, covered) == note.getInt(HEAD + page * Integer.BYTES);
+        return isWhole
+                ? new Mended(
+                        start + (long) page * PAGE, padded.slice(page * PAGE, Math.min(covered - page * PAGE, PAGE)))
+                : null;
     }
 
     private static int pages(int bytes) {
         return (bytes + PAGE - 1) / PAGE;
     }
 
-    /** Adds bytes to a parity. All lengths and places are multiples of four. */
-    private static void add(ByteBuffer bytes, int from, int length, ByteBuffer parity, int to) {
-        int i = 0;
-        for (; i + Long.BYTES <= length; i += Long.BYTES) {
-            parity.putLong(to + i, parity.getLong(to + i) ^ bytes.getLong(from + i));
+    /** Of the first pages of a buffer; valid until the next call. */
+    private long[] parity(ByteBuffer bytes, int pages) {
+        LongBuffer all = words(bytes, 0);
+        Arrays.fill(parity, MASK);
+        for (int page = 0; page < pages; page++) {
+            all.get(words);
+            for (int i = 0; i < words.length; i++) {
+                parity[i] ^= words[i];
+            }
         }
-        if (i < length) {
-            parity.putInt(to + i, parity.getInt(to + i) ^ bytes.getInt(from + i));
-        }
+        return parity;
     }
 
-    private int checksum(ByteBuffer bytes, int from, int length) {
+    private static LongBuffer words(ByteBuffer bytes, int from) {
+        return bytes.slice(from, bytes.capacity() - from)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .asLongBuffer();
+    }
+
+    /** Of what is covered on that page. */
+    private int checksum(ByteBuffer bytes, int page, int covered) {
         crc.reset();
-        return finishChecksum(bytes, from, length);
+        return finishChecksum(bytes, page * PAGE, Math.min(covered - page * PAGE, PAGE));
     }
 
     private int seededChecksum(ByteBuffer bytes, int from, int length) {
