@@ -16,6 +16,8 @@
     <surefire.jvm.flags>${chronicle.jvm.flags} -XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
     <!-- Most tests wait for clusters most of the time. -->
     <forkCount>2</forkCount>
+    <main.class>io.reactorraft.torture.TortureMain</main.class>
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
   <dependencies>
@@ -53,61 +55,18 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <!-- The shaded jar takes the place of the plain one, and must not be shaded again with what was in it. -->
-          <forceCreation>true</forceCreation>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <!-- The door to the log's hidden parts stands in its package, which is described there. -->
-                  <artifact>io.reactorraft:raft-integration</artifact>
-                  <excludes>
-                    <exclude>io/reactorraft/wal/package-info.class</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.reactorraft.torture.TortureMain</mainClass>
-                  <manifestEntries>
-                    <Multi-Release>true</Multi-Release>
-                    <Implementation-Version>${project.version}</Implementation-Version>
-                    <Add-Opens>java.base/java.lang.reflect java.base/sun.nio.ch</Add-Opens>
-                    <Add-Exports>java.base/jdk.internal.ref</Add-Exports>
-                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                  </manifestEntries>
-                </transformer>
-              </transformers>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <filters combine.children="append">
+            <filter>
+              <!-- The door to the log's hidden parts stands in its package, which is described there. -->
+              <artifact>io.reactorraft:raft-integration</artifact>
+              <excludes>
+                <exclude>io/reactorraft/wal/package-info.class</exclude>
+              </excludes>
+            </filter>
+          </filters>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
