@@ -37,9 +37,11 @@
     <module>server/coordination</module>
     <module>server/coordination/suites</module>
     <module>server/raft-server</module>
+    <module>server/spring-boot-parent</module>
     <module>server/spring-boot-autoconfigure</module>
     <module>server/spring-boot-starter</module>
     <module>server/spring-boot-starter-test</module>
+    <module>server/examples</module>
     <module>server/examples/hello-leadership</module>
     <module>server/examples/webflux-leadership</module>
     <module>tests/testkit</module>
@@ -78,9 +80,6 @@
     <micrometer.version>1.17.2</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
-
-    <!-- What the examples embed a member in. It brings its own Reactor and Netty. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
 
     <!-- What we test with. -->
     <junit.version>6.0.3</junit.version>

@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-parent</artifactId>
+    <artifactId>reactor-raft-spring-boot-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../spring-boot-parent/pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-spring-boot-autoconfigure</artifactId>
   <name>Reactor Raft: Spring Boot auto-configuration</name>
@@ -27,19 +27,6 @@
     <!-- Spring remembers class loaders softly; LifecycleTest looks for those that are held for good. -->
     <surefire.jvm.flags>-XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <!-- As in an application: Spring Boot says which Reactor, Netty, Jackson and so on. -->
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>

@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-parent</artifactId>
+    <artifactId>reactor-raft-spring-boot-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../spring-boot-parent/pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-spring-boot-starter-test</artifactId>
   <name>Reactor Raft: Spring Boot test starter</name>
@@ -14,24 +14,7 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.spring.boot.starter.test</module.name>
-    <!-- The house's own version of one half of Logback would stand beside that of Spring Boot. -->
-    <logback.version>1.6.6</logback.version>
-    <reactor-netty.version>1.4.0</reactor-netty.version>
-    <micrometer.version>1.18.0</micrometer.version>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <!-- As in an application: Spring Boot says which Reactor, Netty, Jackson and so on. -->
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>

@@ -3,35 +3,13 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-parent</artifactId>
+    <artifactId>raft-examples</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>raft-example-hello-leadership</artifactId>
   <name>Reactor Raft: example, hello leadership</name>
   <description>The smallest Spring Boot application that knows who leads</description>
-
-  <properties>
-    <!-- For BlockHound, which adds methods to classes of the JDK. The application itself needs no flag. -->
-    <surefire.jvm.flags>-XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
-    <!-- The house's own version of one half of Logback would stand beside that of Spring Boot. -->
-    <logback.version>1.6.6</logback.version>
-    <reactor-netty.version>1.4.0</reactor-netty.version>
-    <micrometer.version>1.18.0</micrometer.version>
-  </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <!-- As in an application: Spring Boot says which Reactor, Netty, Jackson and so on. -->
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -66,43 +44,5 @@
 
   <build>
     <finalName>hello-leadership</finalName>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <!-- The executable jar takes the place of the plain one, and must not be packed again with what was in it. -->
-          <forceCreation>true</forceCreation>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-maven-plugin</artifactId>
-        <version>${spring-boot.version}</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>repackage</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <example.jar>${project.build.directory}/${project.build.finalName}.jar</example.jar>
-          </systemPropertyVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <!-- One test starts the executable jar. -->
-            <id>default-test</id>
-            <phase>integration-test</phase>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 </project>

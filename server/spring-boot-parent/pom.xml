@@ -1,0 +1,35 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.reactorraft</groupId>
+    <artifactId>reactor-raft-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>reactor-raft-spring-boot-parent</artifactId>
+  <packaging>pom</packaging>
+  <name>Reactor Raft: modules on Spring Boot</name>
+  <description>The versions that the modules on Spring Boot are built with</description>
+
+  <properties>
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has. -->
+    <logback.version>1.6.6</logback.version>
+    <reactor-netty.version>1.4.0</reactor-netty.version>
+    <micrometer.version>1.18.0</micrometer.version>
+  </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <!-- As in an application: Spring Boot says which Reactor, Netty, Jackson and so on. -->
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-dependencies</artifactId>
+        <version>${spring-boot.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+</project>
