@@ -425,7 +425,7 @@ final class Applier<C, R> {
                 found.getIndex());
         if (EntryApplication.undone(found) > 0) {
             rewind(poison.getIndex(), poison.getIndex());
-        } else { // an earlier version takes part, which goes on from the state as it is
+        } else { // a member up to commit df2b4c16 takes part, which goes on from the state as it is
             passOver(poison);
             free();
         }

@@ -94,7 +94,11 @@ final class Configurations {
         }
     }
 
-    /** Whether this node is the only voter, by its very disk, and its log has never named the other one. Any thread. */
+    /**
+     * Whether this node is the only voter, by its very disk, and its log has never named the other one. Any thread.
+     *
+     * <p>Serves only against leaders of commit {@code 20b1e42}: see {@link MessageFilter}.
+     */
     boolean isStranger(String id) {
         Roster roster = members.roster();
         return roster.hasNeverNamed(id) && isAlone(roster.confState()) && members.knowsItself();

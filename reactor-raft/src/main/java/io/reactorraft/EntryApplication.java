@@ -236,7 +236,7 @@ final class EntryApplication<R> {
             outcome.setResult(
                     ByteString.copyFrom(machines.<R>of(payload).results().encode(result)));
         } catch (RuntimeException unwritable) {
-            if (!payload.getStands()) { // members of earlier versions halt here
+            if (!payload.getStands()) { // members up to commit df2b4c16 halt here
                 throw unwritable;
             }
         }

@@ -34,7 +34,7 @@ final class EntryLimit {
         this.holder = settings.id();
     }
 
-    /** Takes in the limits that the members tell. */
+    /** Takes in the limits that the members tell. Members of commit {@code 20b1e42} tell none. */
     void update(Set<String> members, Collection<PeerStatus> peers) {
         for (PeerStatus peer : peers) {
             Standing standing = peer.standing();

@@ -32,7 +32,7 @@ final class Genesis {
 
     private Genesis() {}
 
-    /** Without disks. The log names them when their members meet. */
+    /** Without disks, for a group that begins with a state. Commit {@code 20b1e42} founded every group so. */
     static Entry entry(List<io.reactorraft.Member> members) {
         return entry(members.stream().map(io.reactorraft.Member::toProto).toList(), INDEX, List.of(), 0);
     }

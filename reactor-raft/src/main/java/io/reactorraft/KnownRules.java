@@ -112,7 +112,7 @@ final class KnownRules {
         return told(standing -> versionOf(part, standing)).getOrDefault(memberId, 0) > 0;
     }
 
-    /** Whether every member knows {@code TIME} entries. One that does not would halt in front of them. */
+    /** Whether every member knows {@code TIME} entries. A member of commit {@code 20b1e42} would halt in front of them. */
     boolean setsTimeBack() {
         return leastOfOthers(Standing::getRuntimeVersion) >= SETS_TIME_BACK;
     }

@@ -231,7 +231,7 @@ final class NodeRecovery {
         LogView log = services.log().view(settings.groupId());
         TermStarts terms = new TermStarts();
         terms.restore(snapshot.getGroup().getTermStartsList());
-        boolean isKnown = snapshot.getGroup().getTermStartsCount() > 0; // earlier versions wrote none
+        boolean isKnown = snapshot.getGroup().getTermStartsCount() > 0; // up to df2b4c16, none were written
         for (Entry first : firstsOfTerms) {
             long before = log.term(first.getIndex() - 1);
             if (before != first.getTerm() && !(isKnown && first.getIndex() <= snapshot.getIndex())) {

@@ -64,7 +64,7 @@ final class OtherGroups {
         note(peerId, false);
     }
 
-    /** The peer leads a group that takes this node for a member. */
+    /** The peer, of commit {@code 20b1e42}, leads a group that takes this node for a member. */
     void claimedBy(String peerId) {
         note(peerId, true);
     }

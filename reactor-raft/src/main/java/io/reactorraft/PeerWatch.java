@@ -194,7 +194,7 @@ final class PeerWatch {
         node.loop().post(core -> refusals.refused(peerId, refusal));
     }
 
-    /** The leader of another group takes this node for one of its members. Any thread. */
+    /** A leader of commit {@code 20b1e42}, of another group, takes this node for one of its members. Any thread. */
     void claimedBy(String leaderId) {
         otherGroups.claimedBy(leaderId);
     }

@@ -137,7 +137,7 @@ final class RaftLog {
         return knownTerm(index) != term || (start != null && TermStarts.areOfTwoLeaders(start, term, mark));
     }
 
-    /** Whether the entry was compacted without a trace of its term, long ago or by an earlier version. */
+    /** Whether the entry was compacted without a trace of its term, long ago or by a member up to commit {@code df2b4c16}. */
     boolean isForgotten(long index) {
         return index <= lastIndex() && knownTerm(index) == LogView.UNKNOWN_TERM;
     }

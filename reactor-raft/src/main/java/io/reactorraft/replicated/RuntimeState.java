@@ -155,8 +155,8 @@ public final class RuntimeState {
     }
 
     /**
-     * Whether all members had a state machine before the first command came. Groups of earlier releases take commands, too,
-     * and do not say so. Any thread.
+     * Whether all members had a state machine before the first command came. Groups that were founded up to commit
+     * {@code df2b4c16} take commands, too, and do not say so. Any thread.
      */
     public boolean takesCommands() {
         return takesCommands;
@@ -179,7 +179,7 @@ public final class RuntimeState {
 
     /** Whether this replica has passed over this entry. */
     public boolean isPassedOver(long index) {
-        return index == skippedIndex // an earlier version may have made the snapshot, and noted no others
+        return index == skippedIndex // snapshots up to commit df2b4c16 note no others
                 || passedOver.contains(index)
                 || (passedOver.size() == MAX_PASSED_OVER && index < passedOver.first());
     }

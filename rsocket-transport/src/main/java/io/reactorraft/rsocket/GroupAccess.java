@@ -68,7 +68,7 @@ final class GroupAccess {
         return known == null || isDueAgain(known) ? judge(groupId) : known;
     }
 
-    /** An earlier version does not call again because one of several groups could not answer yet. */
+    /** A member up to commit {@code df2b4c16} does not call again because one of several groups could not answer yet. */
     private boolean isDueAgain(Access known) {
         return known.refusal() != null
                 && known.refusal().isNotYet()
@@ -124,7 +124,7 @@ final class GroupAccess {
                 });
     }
 
-    /** By group, which start of it speaks on the connection. A caller of an earlier version does not say, and speaks for all. */
+    /** By group, which start of it speaks on the connection. A caller up to commit {@code df2b4c16} speaks for all. */
     Map<String, ByteString> open() {
         Map<String, ByteString> open = new HashMap<>();
         Hello now = caller;

@@ -79,7 +79,7 @@ final class Handshake {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether the other side has yet to hear which of our groups refuse it. Earlier versions are never told. */
+    /** Whether the other side has yet to hear which of our groups refuse it. Members up to commit {@code df2b4c16} are never told. */
     boolean isToBeGreetedAgain(Welcome last) {
         Hello sent = last.sent();
         return last.answerer().getByGroup()

@@ -240,7 +240,7 @@ public final class RSocketTransportConfig {
 
     /**
      * Has a certificate name hosts by its alternative names alone, as RFC 9525 says. Otherwise its common name counts, too, as it
-     * did in the first released version.
+     * did at commit {@code 20b1e42}.
      */
     public RSocketTransportConfig withStrictHostNames(boolean strictHostNames) {
         return with(draft -> draft.strictHostNames = strictHostNames);

@@ -17,8 +17,8 @@
  *
  * <p>Who dials opens every stream; answers to messages travel on the other member's own connection.
  *
- * <p><b>Inside.</b> {@code RSocketTransport} holds a {@code Running} between start and close. Out: {@code PeerLinks} →
- * {@code PeerLink} (dials, again and again) → {@code Way} (two lanes) → {@code Outbox} (bounded, batches) → {@code FrameConnection}. In: {@code
+ * <p><b>Inside.</b> {@code RSocketTransport} holds a {@code StartedTransport} between start and close. Out: {@code PeerLinks} →
+ * {@code PeerLink} (dials, again and again) → {@code PeerConnection} (two lanes) → {@code Outbox} (bounded, batches) → {@code FrameConnection}. In: {@code
  * Listener} → {@code FrameGuard} → {@code Inbound} (handshake, then delivery) → {@code GroupAccess} → {@code Groups}. What is connected changes
  * on one thread, the control loop; messages are sent and delivered on the event loops of their connections.
  *
