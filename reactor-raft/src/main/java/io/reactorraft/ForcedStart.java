@@ -1,11 +1,9 @@
 package io.reactorraft;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.core.ConfStates;
 import io.reactorraft.core.LogView;
 import io.reactorraft.proto.ConfChangeType;
-import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.HardState;
@@ -55,7 +53,7 @@ final class ForcedStart {
                 .filter(entry -> entry.getType() == EntryType.ENTRY_CONF_CHANGE_V2)
                 .toList();
         long before = changes.stream()
-                .map(change -> toldBy(change).getGeneration())
+                .map(change -> MembershipPlan.toldBy(change).getGeneration())
                 .reduce(log.snapshotMark(settings.groupId()).getGroup().getGeneration(), Math::max);
         return finishBegun(changes, self).then(Mono.defer(() -> forceIfAsked(self, before)));
     }
@@ -141,7 +139,7 @@ final class ForcedStart {
     }
 
     private static boolean isOurs(Entry entry, Member self) {
-        MembershipChange told = toldBy(entry);
+        MembershipChange told = MembershipPlan.toldBy(entry);
         return told.getGeneration() > 0
                 && told.getMembersCount() == 1
                 && told.getMembers(0).getId().equals(self.getId())
@@ -176,15 +174,6 @@ final class ForcedStart {
                 .concatMap(index -> log.read(group, index, index + 1, ONE_ENTRY))
                 .map(entries -> entries.get(0))
                 .collectList();
-    }
-
-    private static MembershipChange toldBy(Entry entry) {
-        try {
-            return MembershipChange.parseFrom(
-                    ConfChangeV2.parseFrom(entry.getData()).getContext());
-        } catch (InvalidProtocolBufferException garbled) {
-            return MembershipChange.getDefaultInstance(); // as whoever applies it sees it
-        }
     }
 
     /** Terms never decrease along the log, so that the end of each is found by halving. */

@@ -174,8 +174,8 @@ final class LogQueue {
     /** On the log's thread. */
     private void notWritten(long number, LogPiece piece, Throwable error) {
         // After what a full disk refused there is a gap, which the log refuses as well.
-        boolean behindRefused = number > refusedFrom && error instanceof IllegalArgumentException;
-        if (error instanceof DiskFullException || behindRefused) {
+        boolean afterRefused = number > refusedFrom && error instanceof IllegalArgumentException;
+        if (error instanceof DiskFullException || afterRefused) {
             refusedFrom = Math.min(refusedFrom, number);
             loop.post(core -> refused(number, piece));
         } else {

@@ -1,9 +1,11 @@
 package io.reactorraft;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.core.ConfStates;
 import io.reactorraft.proto.ConfChangeSingle;
 import io.reactorraft.proto.ConfChangeType;
 import io.reactorraft.proto.ConfChangeV2;
+import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.MembershipChange;
@@ -189,6 +191,16 @@ final class MembershipPlan {
                 .addAllChanges(changes)
                 .setContext(told.toByteString())
                 .build();
+    }
+
+    /** What a change of the configuration tells of the members; nothing, if it cannot be read. */
+    static MembershipChange toldBy(Entry entry) {
+        try {
+            return MembershipChange.parseFrom(
+                    ConfChangeV2.parseFrom(entry.getData()).getContext());
+        } catch (InvalidProtocolBufferException garbled) {
+            return MembershipChange.getDefaultInstance(); // as whoever applies it sees it
+        }
     }
 
     private static ConfChangeV2 change(ConfChangeType type, Member told) {

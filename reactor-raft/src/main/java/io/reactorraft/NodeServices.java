@@ -27,16 +27,4 @@ record NodeServices(
         metrics = SafeMetrics.of(metrics);
         tracing = SafeTracing.of(tracing);
     }
-
-    /** Followed by nobody. */
-    NodeServices(
-            Transport transport,
-            boolean ownsTransport,
-            LogStore log,
-            boolean ownsLog,
-            SnapshotStore snapshots,
-            boolean ownsSnapshots,
-            RaftMetrics metrics) {
-        this(transport, ownsTransport, log, ownsLog, snapshots, ownsSnapshots, metrics, Tracing.NONE);
-    }
 }

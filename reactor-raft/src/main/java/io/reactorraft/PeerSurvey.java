@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * before a new leader appends its first command. At every tick it was a quarter of what an idle cluster cost. Loop only.
  */
 final class PeerSurvey implements RunLoop.Turn {
-    static final int SURVEYS_PER_TIMEOUT = 1;
-
     private final NodeContext node;
     private final NodeParts<?, ?> parts;
     private final NodeStatus status;
@@ -33,7 +31,7 @@ final class PeerSurvey implements RunLoop.Turn {
         this.node = parts.node();
         this.parts = parts;
         this.status = parts.status();
-        this.pauseNanos = node.config().electionTimeout().toNanos() / SURVEYS_PER_TIMEOUT;
+        this.pauseNanos = node.config().electionTimeout().toNanos();
     }
 
     /** Before commands are appended in this turn. */

@@ -3,7 +3,6 @@ package io.reactorraft;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.core.TermStarts;
-import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.GroupState;
@@ -202,13 +201,7 @@ final class ReplicatedState {
 
     /** Tells the state machines if the group begins anew with this change of the configuration. Before it is {@link #applied}. */
     void tellIfBegunAnew(Entry change) {
-        MembershipChange told;
-        try {
-            told = MembershipChange.parseFrom(
-                    ConfChangeV2.parseFrom(change.getData()).getContext());
-        } catch (InvalidProtocolBufferException garbled) {
-            return; // it changes nothing
-        }
+        MembershipChange told = MembershipPlan.toldBy(change);
         if (told.getGeneration() > roster.generation()) {
             runtime.parts().entrySet().stream()
                     .filter(part -> part.getValue() != RuntimeState.FOUNDED_WITH) // else it is told when it begins
@@ -239,7 +232,7 @@ final class ReplicatedState {
     }
 
     /** Whether an entry after {@code index} was passed over. Any thread. */
-    boolean hasSkippedBehind(long index) {
+    boolean hasSkippedAfter(long index) {
         return runtime.skippedIndex() > index;
     }
 

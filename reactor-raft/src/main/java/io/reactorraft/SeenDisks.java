@@ -229,20 +229,9 @@ final class SeenDisks {
         return found;
     }
 
-    /** As {@link #holds}, by what the peer acknowledged to this leader: perhaps before it lost entries. */
+    /** The peer has acknowledged committed entries up to this index to this leader: perhaps before it lost some. */
     void acknowledged(String id, long index) {
         change(id, disk -> disk.holds(disk.heldIndex < disk.lostUpTo ? 0 : index));
-    }
-
-    /** Committed entries up to this index are on the peer's disk. */
-    void holds(String id, long index) {
-        change(id, disk -> disk.holds(index));
-    }
-
-    /** Up to where the peer's disk was seen to hold committed entries. */
-    synchronized long heldIndex(String id) {
-        Seen disk = disks.get(id);
-        return disk == null ? 0 : disk.heldIndex;
     }
 
     /**

@@ -158,7 +158,7 @@ final class SnapshotTaker {
     void tick(RawNode core) {
         long latest = last.snapshot.getIndex();
         boolean isWanted = core.wantsSnapshot() && applier.state().index() > latest;
-        if (isWanted || (applier.state().hasSkippedBehind(latest) && !isBehindTheMark())) {
+        if (isWanted || (applier.state().hasSkippedAfter(latest) && !isBehindTheMark())) {
             start(settings.config().electionTimeout());
         } else if (keepsOthersFiles() && applier.mayCapture() && !isBehindTheMark()) {
             start(settings.config().snapshotPause());

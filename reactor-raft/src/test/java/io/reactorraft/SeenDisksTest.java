@@ -25,8 +25,8 @@ class SeenDisksTest {
     @Test
     void aDiskMayOnlyGrow() {
         start("one", 0);
-        disks.holds("n3", 50);
-        disks.holds("n3", 20); // said earlier, heard later
+        disks.acknowledged("n3", 50);
+        disks.acknowledged("n3", 20); // said earlier, heard later
         assertThat(objectionTo(PEER, run("two", 49))).contains("it ends at entry 49, and held entry 50");
         assertThat(objectionTo(PEER, run("two", 50))).isNull();
         assertThat(objectionTo(PEER, run("one", 0)))
@@ -56,7 +56,7 @@ class SeenDisksTest {
     @Test
     void aProcessMayBeMetBeforeItSaysWhichOneItIs() {
         start("one", 0);
-        disks.holds("n3", 30);
+        disks.acknowledged("n3", 30);
         disks.met(PEER, Standing.getDefaultInstance());
         disks.acknowledged("n3", 50);
         assertThat(objectionTo(PEER, run("two", 30))).isNull();
@@ -70,7 +70,7 @@ class SeenDisksTest {
     @Test
     void whatAnUnsyncedLogHasLostIsNoticedThenToo() {
         start("one", 0);
-        disks.holds("n3", 50);
+        disks.acknowledged("n3", 50);
         disks.met(PEER, Standing.getDefaultInstance());
         Standing shorter = run("two", 30).toBuilder().setUnsynced(true).build();
         assertThat(disks.says("n3", shorter)).isEqualTo(SeenDisks.Finding.SHORTENED);
@@ -80,18 +80,18 @@ class SeenDisksTest {
     @Test
     void anotherDiskBeginsAnew() {
         start("one", 0);
-        disks.holds("n3", 50);
+        disks.acknowledged("n3", 50);
         Member replaced =
                 PEER.toBuilder().setDataId(ByteString.copyFromUtf8("next disk")).build();
         assertThat(objectionTo(replaced, run("two", 0))).isNull();
         disks.met(replaced, run("two", 0));
-        assertThat(disks.heldIndex("n3")).isZero();
+        assertThat(objectionTo(replaced, run("three", 0))).isNull();
     }
 
     @Test
     void whatTheDiskBeforeItHadLostIsNoAlarmAnyMore() {
         start("one", 0);
-        disks.holds("n3", 50);
+        disks.acknowledged("n3", 50);
         disks.met(PEER, run("two", 30).toBuilder().setUnsynced(true).build());
         assertThat(disks.alarms()).isNotEmpty();
         disks.met(
@@ -127,16 +127,16 @@ class SeenDisksTest {
     @Test
     void aLogThatIsNotSyncedMayLoseEntriesAndThatIsAnAlarmUntilItHasThemAgain() {
         start("one", 0);
-        disks.holds("n3", 50);
+        disks.acknowledged("n3", 50);
         Standing shorter = run("two", 20).toBuilder().setUnsynced(true).build();
         assertThat(objectionTo(PEER, shorter)).isNull();
         assertThat(disks.met(PEER, shorter)).isEqualTo(SeenDisks.Finding.SHORTENED);
-        disks.holds("n3", 49);
+        disks.says("n3", shorter.toBuilder().setHeldIndex(49).build());
         disks.acknowledged("n3", 50); // before it lost them
         assertThat(disks.alarms())
                 .singleElement()
                 .satisfies(alarm -> assertThat(alarm.kind()).isEqualTo(Alarm.Kind.LOST_ENTRIES));
-        disks.holds("n3", 50);
+        disks.says("n3", shorter.toBuilder().setHeldIndex(50).build());
         assertThat(disks.alarms()).isEmpty();
     }
 
@@ -145,21 +145,25 @@ class SeenDisksTest {
         assertThat(disks.met(PEER, Standing.getDefaultInstance())).isEqualTo(SeenDisks.Finding.NOTHING);
         assertThat(objectionTo(PEER, Standing.getDefaultInstance())).isNull();
         start("one", 0);
-        disks.holds("n3", 9);
+        disks.acknowledged("n3", 9);
         disks.keep(Set.of("n1"), Set.of("n3"));
-        assertThat(disks.heldIndex("n3")).as("the log may name it later").isEqualTo(9);
+        assertThat(objectionTo(PEER, run("two", 0)))
+                .as("the log may name it later")
+                .contains("held entry 9");
         disks.keep(Set.of("n1"), Set.of("n2"));
-        assertThat(disks.heldIndex("n3")).isZero();
+        assertThat(objectionTo(PEER, run("two", 0))).isNull();
     }
 
     @Test
     void strangersAreNotKeptWithoutABound() {
         for (int i = 0; i <= SeenDisks.MAX_MEMBERS; i++) {
             disks.met(PEER.toBuilder().setId("x" + i).build(), run("one", 0));
-            disks.holds("x" + i, 5);
+            disks.acknowledged("x" + i, 5);
         }
-        assertThat(disks.heldIndex("x0")).isEqualTo(5);
-        assertThat(disks.heldIndex("x" + SeenDisks.MAX_MEMBERS)).isZero();
+        assertThat(objectionTo(PEER.toBuilder().setId("x0").build(), run("two", 0)))
+                .contains("held entry 5");
+        Member beyond = PEER.toBuilder().setId("x" + SeenDisks.MAX_MEMBERS).build();
+        assertThat(objectionTo(beyond, run("two", 0))).isNull();
     }
 
     /** Else the leader would count an entry for held by the member that only the clone has. */

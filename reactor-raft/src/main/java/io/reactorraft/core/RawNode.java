@@ -189,11 +189,6 @@ public final class RawNode {
         return core.log.restoredIndex();
     }
 
-    /** As {@link #applyConfChange(long, ConfChangeV2)}, for the change that a committed entry holds, in either of its forms. */
-    public ConfState applyConfChange(Entry committed) {
-        return core.applyConfChange(committed);
-    }
-
     /**
      * Takes a message from a peer, or a response from a storage thread.
      *

@@ -164,7 +164,7 @@ class FaultsOfTheReferenceTest {
         SnapshotMetadata snapshot = MemoryLog.snapshotAt(9, 1, later);
         follower.raw().step(Messages.snapshot("n2", "n1", 1, snapshot));
         assertThat(follower.raw().restoredIndex()).isEqualTo(9);
-        assertThat(follower.raw().applyConfChange(change)).isEqualTo(later);
+        assertThat(follower.applyConfChange(change)).isEqualTo(later);
         assertThat(follower.raw().status().confState()).isEqualTo(later);
     }
 }

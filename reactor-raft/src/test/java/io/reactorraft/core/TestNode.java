@@ -244,8 +244,17 @@ final class TestNode {
             }
             applied.add(entry);
             if (entry.getType() != EntryType.ENTRY_NORMAL) {
-                members = raw.applyConfChange(entry);
+                members = applyConfChange(entry);
             }
+        }
+    }
+
+    /** A change that cannot be read does nothing, as in a node. */
+    ConfState applyConfChange(Entry committed) {
+        try {
+            return raw.applyConfChange(committed.getIndex(), ConfChanges.decode(committed));
+        } catch (InvalidChangeException malformed) {
+            return raw.status().confState();
         }
     }
 }

@@ -77,14 +77,10 @@ class ErrorWatchTest {
         RaftNode<String, String> node = new RealNode<>(
                         new Echo(null),
                         RealNode.quick(),
-                        services -> new NodeServices(
+                        services -> TestContext.services(
                                 broken(Transport.class, services.transport(), step, way),
-                                true,
                                 broken(LogStore.class, services.log(), step, way),
-                                true,
-                                broken(SnapshotStore.class, services.snapshots(), step, way),
-                                true,
-                                services.metrics()))
+                                broken(SnapshotStore.class, services.snapshots(), step, way)))
                 .node;
         node.start()
                 .then(node.ready())
@@ -99,14 +95,10 @@ class ErrorWatchTest {
         RaftNode<String, String> node = new RealNode<>(
                         new Echo(null),
                         RealNode.quick(),
-                        services -> new NodeServices(
+                        services -> TestContext.services(
                                 services.transport(),
-                                true,
                                 broken(LogStore.class, services.log(), "LogStore.open", Way.ON_ANOTHER_THREAD),
-                                true,
-                                services.snapshots(),
-                                true,
-                                services.metrics()))
+                                services.snapshots()))
                 .node;
         assertThatThrownBy(() -> node.start().block(LIMIT))
                 .isInstanceOf(RaftException.Stopped.class)

@@ -65,7 +65,8 @@ class InboxTest {
                 true,
                 services.snapshots(),
                 true,
-                (metric, group, peer, value) -> dropped.addAndGet(metric == Metric.INBOX_DROPPED ? value : 0));
+                (metric, group, peer, value) -> dropped.addAndGet(metric == Metric.INBOX_DROPPED ? value : 0),
+                services.tracing());
     }
 
     private static void await(CountDownLatch latch) {

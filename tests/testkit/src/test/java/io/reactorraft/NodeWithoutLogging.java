@@ -10,18 +10,14 @@ final class NodeWithoutLogging {
 
     public static void main(String[] none) {
         RealNode<Void, Void> node = new RealNode<>(new ElectionOnly(), RealNode.quick(), services -> {
-            return new NodeServices(
+            return TestContext.services(
                     services.transport(),
-                    true,
                     ErrorWatchTest.broken(
                             io.reactorraft.spi.LogStore.class,
                             services.log(),
                             "LogStore.open",
                             ErrorWatchTest.Way.ON_ANOTHER_THREAD),
-                    true,
-                    services.snapshots(),
-                    true,
-                    services.metrics());
+                    services.snapshots());
         });
         node.node.start().subscribe();
         Mono.delay(Duration.ofSeconds(30), Schedulers.parallel())

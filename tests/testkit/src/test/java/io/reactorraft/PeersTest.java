@@ -116,9 +116,7 @@ class PeersTest {
         cluster.network.isolate(cluster.follower());
         cluster.pass(SECOND.multipliedBy(2));
         assertThat(before).as("the latest at once").isEqualTo(1);
-        assertThat(shown.size() - before)
-                .as("it falls more and more silent")
-                .isBetween(2, 2 * PeerSurvey.SURVEYS_PER_TIMEOUT + 1);
+        assertThat(shown.size() - before).as("it falls more and more silent").isBetween(2, 3);
         assertThat(shown).allSatisfy(peers -> assertThat(peers).hasSize(3));
 
         cluster.node(leader).stop().subscribe();

@@ -24,14 +24,8 @@ final class RealNode<C, R> {
         Member self = Member.voter("n1", "host1:7000");
         node = new LocalNode<>(
                 TestContext.settings(self, List.of(self), config),
-                change.apply(new NodeServices(
-                        new MemoryNetwork(loop).transport("n1"),
-                        true,
-                        log,
-                        true,
-                        new MemorySnapshots(log),
-                        true,
-                        (metric, group, peer, value) -> {})),
+                change.apply(
+                        TestContext.services(new MemoryNetwork(loop).transport("n1"), log, new MemorySnapshots(log))),
                 Machines.of(machine),
                 new NodeThreads(
                         loop,

@@ -26,14 +26,7 @@ class SnapshotTransfersTest {
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final SnapshotTransfers transfers = new SnapshotTransfers(
             TestContext.settings(Member.voter("n1", "host1:7000"), List.of(), RaftConfig.defaults()),
-            new NodeServices(
-                    new MemoryNetwork(time).transport("n1"),
-                    true,
-                    log,
-                    true,
-                    store,
-                    true,
-                    (metric, group, peer, value) -> {}),
+            TestContext.services(new MemoryNetwork(time).transport("n1"), log, store),
             System::nanoTime,
             () -> 77,
             new SnapshotTransfers.Report() {

@@ -1,5 +1,9 @@
 package io.reactorraft;
 
+import io.reactorraft.spi.LogStore;
+import io.reactorraft.spi.SnapshotStore;
+import io.reactorraft.spi.Tracing;
+import io.reactorraft.spi.Transport;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -26,6 +30,12 @@ final class TestContext {
                 null);
     }
 
+    /** The node owns all three. What it measures goes nowhere. */
+    static NodeServices services(Transport transport, LogStore log, SnapshotStore snapshots) {
+        return new NodeServices(
+                transport, true, log, true, snapshots, true, (metric, group, peer, value) -> {}, Tracing.NONE);
+    }
+
     static NodeContext of(VirtualTimeScheduler time) {
         return of(time, new MemoryNetwork(time), new MemoryLog(time, "n1"));
     }
@@ -34,14 +44,7 @@ final class TestContext {
         Member self = Member.voter("n1", "host1:7000");
         return NodeContext.of(
                 settings(self, List.of(), RaftConfig.defaults()),
-                new NodeServices(
-                        network.transport("n1"),
-                        true,
-                        log,
-                        true,
-                        new MemorySnapshots(log),
-                        true,
-                        (metric, group, peer, value) -> {}),
+                services(network.transport("n1"), log, new MemorySnapshots(log)),
                 new NodeThreads(
                         time,
                         time,
