@@ -183,11 +183,7 @@ class AlarmsTest {
 
     private static void write(VirtualCluster cluster, int commands) {
         for (int i = 0; i < commands; i++) {
-            Told<Applied<Long>> told = Told.of(cluster.node(cluster.leader()).propose("w" + i));
-            for (int waited = 0; !told.done() && waited < 1_000; waited++) {
-                cluster.pass(Duration.ofMillis(2));
-            }
-            assertThat(told.value().index()).isPositive();
+            ClusterSteps.write(cluster, cluster.leader(), i, i + 1);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.others;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -151,13 +152,6 @@ class FastFailoverTest {
     private static VirtualCluster settled(VirtualCluster cluster) {
         cluster.started().pass(SECOND.multipliedBy(3));
         return cluster;
-    }
-
-    private static List<String> others(VirtualCluster cluster, String id) {
-        return cluster.nodes.keySet().stream()
-                .filter(each -> !each.equals(id))
-                .sorted()
-                .toList();
     }
 
     private static List<String> leading(VirtualCluster cluster, List<String> among) {

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Standing;
 import io.reactorraft.proto.StateMachineKind;
-import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -110,8 +108,7 @@ class FirstStateMachineTest {
     private static void says(VirtualCluster cluster, String id, StateMachineKind kind) {
         Standing standing =
                 Standing.newBuilder().setRulesVersion(1).setStateMachine(kind).build();
-        cluster.network.knows(
-                new PeerStatus(id, true, Instant.EPOCH, null, null, null, Duration.ZERO, Duration.ZERO, standing));
+        cluster.network.says(id, standing);
     }
 
     private static void write(VirtualCluster cluster, String id, String command) {

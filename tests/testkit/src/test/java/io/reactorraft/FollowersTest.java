@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.third;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -75,10 +76,7 @@ class FollowersTest {
         VirtualCluster cluster = new VirtualCluster(154, 3).started();
         cluster.pass(Duration.ofSeconds(1));
         String follower = cluster.follower();
-        String other = cluster.nodes.keySet().stream()
-                .filter(id -> !id.equals(follower) && !id.equals(cluster.leader()))
-                .findFirst()
-                .orElseThrow();
+        String other = third(cluster, follower, cluster.leader());
         for (MessageType asked : List.of(MessageType.MSG_READ_INDEX, MessageType.MSG_TRANSFER_LEADER)) {
             long before = cluster.network.sent(follower, asked);
             cluster.network.deliver(Message.newBuilder()

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -81,14 +82,6 @@ class ForcedAndKilledTest {
             cluster.pass(Duration.ofMillis(100));
         }
         return false;
-    }
-
-    private static List<String> voters(VirtualCluster cluster, String id) {
-        return cluster.node(id).membership().members().stream()
-                .filter(member -> !member.learner())
-                .map(Member::id)
-                .sorted()
-                .toList();
     }
 
     private static List<String> write(VirtualCluster cluster, String id, int from, int to) {

@@ -1,5 +1,8 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.stop;
+import static io.reactorraft.ClusterSteps.voters;
+import static io.reactorraft.ClusterSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.HardState;
@@ -210,32 +213,5 @@ class ForcedNewClusterTest {
         }
         assertThat(expected).hasSizeGreaterThan(3);
         assertThat(ForcedStart.firstsOfTerms(log)).isEqualTo(expected);
-    }
-
-    private static List<String> voters(VirtualCluster cluster, String id) {
-        return cluster.node(id).membership().members().stream()
-                .filter(member -> !member.learner())
-                .map(Member::id)
-                .sorted()
-                .toList();
-    }
-
-    private static List<String> write(VirtualCluster cluster, String id, int from, int to) {
-        List<String> written = new ArrayList<>();
-        for (int i = from; i < to; i++) {
-            Told<Applied<Long>> told = Told.of(cluster.node(id).propose("w" + i));
-            for (int waited = 0; !told.done() && waited < 1_000; waited++) {
-                cluster.pass(Duration.ofMillis(2));
-            }
-            assertThat(told.value().index()).isPositive();
-            written.add("w" + i);
-        }
-        return written;
-    }
-
-    private static void stop(VirtualCluster cluster, String id) {
-        Told<Void> stopped = Told.of(cluster.node(id).stop());
-        cluster.pass(Duration.ofSeconds(10));
-        assertThat(stopped.done()).isTrue();
     }
 }

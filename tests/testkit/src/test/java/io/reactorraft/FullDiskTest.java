@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.third;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -54,10 +55,7 @@ class FullDiskTest {
         cluster.pass(SECOND);
         cluster.network.isolate(dead);
         cluster.pass(Duration.ofSeconds(10));
-        String next = cluster.nodes.keySet().stream()
-                .filter(id -> !id.equals(dead) && !id.equals(full))
-                .findFirst()
-                .orElseThrow();
+        String next = third(cluster, dead, full);
         assertThat(cluster.log(full).hardState("default").getVote()).isEqualTo(next);
         assertThat(cluster.node(full).status().leadership().leaderId()).isEqualTo(next);
         Told<Applied<Long>> waits = Told.of(cluster.node(next).propose("needs the full one"));

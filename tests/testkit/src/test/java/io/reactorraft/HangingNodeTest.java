@@ -24,6 +24,7 @@ class HangingNodeTest {
     private static final int HANG_SECONDS = 120;
 
     private final CountDownLatch hang = new CountDownLatch(1);
+    private final CountDownLatch applying = new CountDownLatch(1);
 
     @AfterEach
     void release() {
@@ -69,17 +70,8 @@ class HangingNodeTest {
 
     @Test
     void aStateMachineThatNeverReturnsDoesNotHoldTheStop() {
-        CountDownLatch applying = new CountDownLatch(1);
-        RealNode<String, Long> real = new RealNode<>(
-                new VirtualCluster.Journal("n1") {
-                    @Override
-                    public Long apply(Committed<String> entry) {
-                        applying.countDown();
-                        hangOn(hang);
-                        return super.apply(entry);
-                    }
-                },
-                RealNode.quick().withSlowApply(Duration.ofMillis(50)));
+        RealNode<String, Long> real =
+                new RealNode<>(hangingMachine(), RealNode.quick().withSlowApply(Duration.ofMillis(50)));
         start(real.node);
         StepVerifier.create(onceItLeads(real.node.propose("never")).timeout(SOON))
                 .then(() -> await(applying))
@@ -91,17 +83,8 @@ class HangingNodeTest {
 
     @Test
     void readsBehindAStateMachineThatNeverReturnsAreToldOfTheStop() {
-        CountDownLatch applying = new CountDownLatch(1);
-        RealNode<String, Long> real = new RealNode<>(
-                new VirtualCluster.Journal("n1") {
-                    @Override
-                    public Long apply(Committed<String> entry) {
-                        applying.countDown();
-                        hangOn(hang);
-                        return super.apply(entry);
-                    }
-                },
-                RealNode.quick().withRequestTimeout(Duration.ofSeconds(HANG_SECONDS)));
+        RealNode<String, Long> real =
+                new RealNode<>(hangingMachine(), RealNode.quick().withRequestTimeout(Duration.ofSeconds(HANG_SECONDS)));
         start(real.node);
         onceItLeads(real.node.propose("never")).subscribe(each -> {}, error -> {});
         await(applying);
@@ -161,17 +144,7 @@ class HangingNodeTest {
 
     @Test
     void everythingAtOnceDoesNotHoldTheStop() {
-        CountDownLatch applying = new CountDownLatch(1);
-        RealNode<String, Long> real = new RealNode<>(
-                new VirtualCluster.Journal("n1") {
-                    @Override
-                    public Long apply(Committed<String> entry) {
-                        applying.countDown();
-                        hangOn(hang);
-                        return super.apply(entry);
-                    }
-                },
-                RealNode.quick());
+        RealNode<String, Long> real = new RealNode<>(hangingMachine(), RealNode.quick());
         start(real.node);
         onceItLeads(real.node.propose("never")).subscribe(each -> {}, error -> {});
         await(applying);
@@ -190,20 +163,25 @@ class HangingNodeTest {
 
     @Test
     void aProposalThatTheStateMachineHangsAtIsToldInTime() {
-        RealNode<String, Long> real = new RealNode<>(
-                new VirtualCluster.Journal("n1") {
-                    @Override
-                    public Long apply(Committed<String> entry) {
-                        hangOn(hang);
-                        return super.apply(entry);
-                    }
-                },
-                RealNode.quick().withRequestTimeout(Duration.ofMillis(200)));
+        RealNode<String, Long> real =
+                new RealNode<>(hangingMachine(), RealNode.quick().withRequestTimeout(Duration.ofMillis(200)));
         start(real.node);
         StepVerifier.create(onceItLeads(real.node.propose("never")))
                 .expectError(RaftException.OutcomeUnknown.class)
                 .verify(SOON);
         stopsInTime(real.node);
+    }
+
+    /** Hangs at its first command, until the test is over. */
+    private VirtualCluster.Journal hangingMachine() {
+        return new VirtualCluster.Journal("n1") {
+            @Override
+            public Long apply(Committed<String> entry) {
+                applying.countDown();
+                hangOn(hang);
+                return super.apply(entry);
+            }
+        };
     }
 
     /** It leads alone, but one that stood still for an election timeout gives up its office for a moment. */

@@ -270,11 +270,7 @@ class JoinRefusalsTest {
     }
 
     private static Consumer<VirtualCluster> stop(String id) {
-        return cluster -> {
-            Told<Void> stopped = Told.of(cluster.node(id).stop());
-            cluster.pass(SECOND.multipliedBy(10));
-            assertThat(stopped.done()).isTrue();
-        };
+        return cluster -> ClusterSteps.stop(cluster, id);
     }
 
     private static Consumer<VirtualCluster> remove(String id) {

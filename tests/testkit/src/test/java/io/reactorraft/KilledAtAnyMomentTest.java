@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -96,14 +97,6 @@ class KilledAtAnyMomentTest {
                 .membership()
                 .reconcile(WANTED.stream().map(cluster::member).toList())
                 .subscribe(done -> {}, goesOnOrIsAskedAgain -> {});
-    }
-
-    private static List<String> voters(VirtualCluster cluster, String id) {
-        return cluster.node(id).membership().members().stream()
-                .filter(member -> !member.learner())
-                .map(Member::id)
-                .sorted()
-                .toList();
     }
 
     private static void write(VirtualCluster cluster, String id, int from, int to, List<Told<Applied<Long>>> asked) {

@@ -76,8 +76,7 @@ class LargeEntryTest {
     private static void says(VirtualCluster cluster, String id, long maxEntryBytes) {
         Standing standing =
                 Standing.newBuilder().setMaxEntryBytes(maxEntryBytes).build();
-        cluster.network.knows(
-                new PeerStatus(id, true, Instant.EPOCH, null, null, null, Duration.ZERO, Duration.ZERO, standing));
+        cluster.network.says(id, standing);
     }
 
     private static void assertRejected(Told<?> told, String numbers) {

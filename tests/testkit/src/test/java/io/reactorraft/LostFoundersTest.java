@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.stop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.HelloReply.Verdict;
@@ -20,7 +21,7 @@ class LostFoundersTest {
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void besideASurvivorTheyEndInsteadOfBeginningAnotherGroup(long seed) {
         VirtualCluster cluster = written(seed);
-        stopAll(cluster);
+        stop(cluster, "n1", "n2", "n3");
         long last = cluster.log("n1").lastIndex();
         List.of("n2", "n3").forEach(id -> cluster.log(id).wipe());
         startSurvivorFirst(cluster);
@@ -41,7 +42,7 @@ class LostFoundersTest {
     @ValueSource(longs = {61, 62, 63, 64, 65})
     void besideASurvivorThatStillReadsItsLogTheyWaitForItsVerdict(long seed) {
         VirtualCluster cluster = written(seed);
-        stopAll(cluster);
+        stop(cluster, "n1", "n2", "n3");
         List.of("n2", "n3").forEach(id -> cluster.log(id).wipe());
         cluster.log("n1").forgetEntries(true);
         cluster.log("n1").rangeTime(SECOND.multipliedBy(4));
@@ -61,7 +62,7 @@ class LostFoundersTest {
     @ValueSource(longs = {11, 12, 13, 14, 15})
     void aForcedSurvivorLetsThemIn(long seed) {
         VirtualCluster cluster = written(seed);
-        stopAll(cluster);
+        stop(cluster, "n1", "n2", "n3");
         List.of("n2", "n3").forEach(id -> cluster.log(id).wipe());
         cluster.force("n1", "n1", cluster.log("n1").lastIndex());
         startSurvivorFirst(cluster);
@@ -148,7 +149,7 @@ class LostFoundersTest {
     @ValueSource(longs = {41, 42, 43})
     void whileTheSurvivorIsAwayTheyWaitForIt(long seed) {
         VirtualCluster cluster = written(seed);
-        stopAll(cluster);
+        stop(cluster, "n1", "n2", "n3");
         long last = cluster.log("n1").lastIndex();
         List.of("n2", "n3").forEach(id -> {
             cluster.log(id).wipe();
@@ -172,7 +173,7 @@ class LostFoundersTest {
     @Test
     void aGroupThatWasFoundedWithoutTheSurvivorIsNotMergedWithIts() {
         VirtualCluster cluster = written(45);
-        stopAll(cluster);
+        stop(cluster, "n1", "n2", "n3");
         long last = cluster.log("n1").lastIndex();
         cluster.foundWithout("n1");
         List.of("n2", "n3").forEach(id -> {
@@ -273,15 +274,5 @@ class LostFoundersTest {
             assertThat(told.value().index()).isPositive();
         }
         return cluster;
-    }
-
-    private static void stopAll(VirtualCluster cluster) {
-        List.of("n1", "n2", "n3").forEach(id -> stop(cluster, id));
-    }
-
-    private static void stop(VirtualCluster cluster, String id) {
-        Told<Void> stopped = Told.of(cluster.node(id).stop());
-        cluster.pass(SECOND.multipliedBy(10));
-        assertThat(stopped.done()).isTrue();
     }
 }

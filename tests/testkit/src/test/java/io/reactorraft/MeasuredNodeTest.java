@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.third;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Message;
@@ -38,10 +39,7 @@ class MeasuredNodeTest {
         Told.of(cluster.node(leader).propose("not there")).after(cluster).value();
         cluster.pass(SECOND);
         assertThat(cluster.measured(leader, Metric.PEER_LAG, behind)).isPositive();
-        String next = cluster.nodes.keySet().stream()
-                .filter(id -> !id.equals(leader) && !id.equals(behind))
-                .findFirst()
-                .orElseThrow();
+        String next = third(cluster, leader, behind);
         Told.of(cluster.node(leader).transferLeadership(next));
         cluster.pass(SECOND);
         assertThat(cluster.leader()).isEqualTo(next);

@@ -1,5 +1,9 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.leaderOf;
+import static io.reactorraft.ClusterSteps.others;
+import static io.reactorraft.ClusterSteps.voters;
+import static io.reactorraft.ClusterSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.MessageType;
@@ -18,11 +22,11 @@ class MembershipOfNodesTest {
     @ValueSource(longs = {1, 2, 3})
     void aNewMemberJoinsLearnsAndGetsItsVoteByItself(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
-        List<String> written = write(cluster, 0, 20);
+        List<String> written = write(cluster, cluster.leader(), 0, 20);
         cluster.join("n4", "host9:7000", "host1:7000"); // the first one answers nothing
         cluster.pass(Duration.ofSeconds(5));
         assertThat(voters(cluster, cluster.leader())).containsExactly("n1", "n2", "n3", "n4");
-        written.addAll(write(cluster, 20, 25));
+        written.addAll(write(cluster, cluster.leader(), 20, 25));
         cluster.pass(SECOND);
         assertThat(cluster.applied("n4")).as("seed " + seed).isEqualTo(written);
         assertThat(voters(cluster, "n4")).containsExactly("n1", "n2", "n3", "n4");
@@ -35,7 +39,7 @@ class MembershipOfNodesTest {
                 .withSnapshotPause(Duration.ofMillis(100))
                 .withKeepEntries(2);
         VirtualCluster cluster = new VirtualCluster(4, 3).config(often).started();
-        List<String> written = write(cluster, 0, 100);
+        List<String> written = write(cluster, cluster.leader(), 0, 100);
         assertThat(cluster.log(cluster.leader()).firstIndex()).isGreaterThan(1);
         cluster.join("n4", "host1:7000", "host2:7000", "host3:7000");
         cluster.pass(Duration.ofSeconds(8));
@@ -48,10 +52,10 @@ class MembershipOfNodesTest {
     @ValueSource(longs = {11, 12, 13})
     void allThreeAreReplacedInOneTargetWhileWritesGoOn(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
-        List<String> written = write(cluster, 0, 10);
+        List<String> written = write(cluster, cluster.leader(), 0, 10);
         List.of("n4", "n5", "n6").forEach(id -> cluster.join(id, "host1:7000", "host2:7000", "host3:7000"));
         cluster.pass(Duration.ofSeconds(8));
-        written.addAll(write(cluster, 10, 20));
+        written.addAll(write(cluster, cluster.leader(), 10, 20));
         cluster.node(cluster.leader())
                 .membership()
                 .reconcile(List.of(cluster.member("n4"), cluster.member("n5"), cluster.member("n6")))
@@ -146,7 +150,7 @@ class MembershipOfNodesTest {
     @Test
     void anEmptiedDiskIsAnotherMemberUntilItIsReplaced() {
         VirtualCluster cluster = new VirtualCluster(24, 3).started();
-        List<String> written = write(cluster, 0, 5);
+        List<String> written = write(cluster, cluster.leader(), 0, 5);
         cluster.pass(SECOND);
         String lost = cluster.follower();
         cluster.node(lost).stop().subscribe();
@@ -240,30 +244,8 @@ class MembershipOfNodesTest {
                 .hasMessageContaining(said);
     }
 
-    private static List<String> voters(VirtualCluster cluster, String id) {
-        return cluster.node(id).membership().members().stream()
-                .filter(member -> !member.learner())
-                .map(Member::id)
-                .sorted()
-                .toList();
-    }
-
-    private static String leaderOf(VirtualCluster cluster, String... ids) {
-        for (int i = 0; i < 1_000; i++) {
-            for (String id : ids) {
-                if (cluster.node(id).status().leadership().leading()) {
-                    return id;
-                }
-            }
-            cluster.pass(Duration.ofMillis(10));
-        }
-        throw new AssertionError("none of " + List.of(ids) + " leads");
-    }
-
     private static String leaderOtherThan(VirtualCluster cluster, String not) {
-        return leaderOf(
-                cluster,
-                cluster.nodes.keySet().stream().filter(id -> !id.equals(not)).toArray(String[]::new));
+        return leaderOf(cluster, others(cluster, not).toArray(String[]::new));
     }
 
     /** Or whoever is left goes on with a configuration that it cannot leave alone. */
@@ -279,22 +261,5 @@ class MembershipOfNodesTest {
         assertThat(replaced.value()).containsExactly(cluster.member("n2"));
         assertThat(write(cluster, "n2", 0, 1)).hasSize(1);
         assertThat(voters(cluster, "n2")).containsExactly("n2");
-    }
-
-    private static List<String> write(VirtualCluster cluster, int from, int to) {
-        return write(cluster, cluster.leader(), from, to);
-    }
-
-    private static List<String> write(VirtualCluster cluster, String id, int from, int to) {
-        List<String> written = new ArrayList<>();
-        for (int i = from; i < to; i++) {
-            Told<Applied<Long>> told = Told.of(cluster.node(id).propose("w" + i));
-            for (int waited = 0; !told.done() && waited < 1_000; waited++) {
-                cluster.pass(Duration.ofMillis(2));
-            }
-            assertThat(told.value().index()).isPositive();
-            written.add("w" + i);
-        }
-        return written;
     }
 }

@@ -5,6 +5,7 @@ import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Transport;
 import java.nio.ByteBuffer;
@@ -164,6 +165,11 @@ final class MemoryNetwork {
     void knows(PeerStatus status) {
         known.removeIf(each -> each.peerId().equals(status.peerId()));
         known.add(status);
+    }
+
+    /** Every transport reaches the peer from now on, and hears this of it. */
+    void says(String id, Standing standing) {
+        knows(new PeerStatus(id, true, Instant.EPOCH, null, null, null, Duration.ZERO, Duration.ZERO, standing));
     }
 
     /** How often transports were to ask peers where they stand. */

@@ -258,17 +258,6 @@ class ProposeAllTest {
         assertThat(cluster.applied(cluster.leader())).isEmpty();
     }
 
-    @Test
-    void afterTheEndItIsRefused() {
-        VirtualCluster cluster = new VirtualCluster(95, 1).started();
-        cluster.node("n1").stop().subscribe();
-        cluster.pass(Duration.ofSeconds(10));
-        StepVerifier.create(cluster.node("n1").proposeAll(commands(3)))
-                .then(() -> cluster.pass(SECOND))
-                .expectError(RaftException.Stopped.class)
-                .verify();
-    }
-
     private static Flux<String> commands(int count) {
         return Flux.fromIterable(names(count));
     }

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.others;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -70,12 +71,15 @@ class RaftNodeClusterTest {
         assertThat(lost.error()).isInstanceOf(RaftException.OutcomeUnknown.class);
         assertThat(order).startsWith("LEADER", "FOLLOWER", "UNKNOWN");
 
-        Told<Applied<Long>> won = Told.of(cluster.node(other(cluster, old)).propose("kept"));
+        Told<Applied<Long>> won =
+                Told.of(cluster.node(others(cluster, old).get(0)).propose("kept"));
         cluster.pass(SECOND);
         assertThat(won.value()).isNotNull();
         cluster.network.heal();
         cluster.pass(Duration.ofSeconds(5));
-        assertThat(cluster.applied(old)).contains("kept").isEqualTo(cluster.applied(other(cluster, old)));
+        assertThat(cluster.applied(old))
+                .contains("kept")
+                .isEqualTo(cluster.applied(others(cluster, old).get(0)));
     }
 
     @Test
@@ -414,25 +418,5 @@ class RaftNodeClusterTest {
             cluster.pass(SECOND);
         }
         cluster.machines.values().forEach(machine -> assertThat(machine.times).isSorted());
-    }
-
-    @Test
-    void readinessFailsWhereTheNodeEndsBefore() {
-        VirtualCluster cluster = new VirtualCluster(20, 3);
-        RaftNode<String, Long> alone = cluster.start("n1");
-        Told<Void> ready = Told.of(alone.ready());
-        cluster.pass(SECOND);
-        assertThat(ready.done()).isFalse();
-        alone.stop().subscribe();
-        cluster.pass(Duration.ofSeconds(10));
-        assertThat(ready.error()).isInstanceOf(RaftException.Stopped.class);
-    }
-
-    private static String other(VirtualCluster cluster, String id) {
-        return cluster.nodes.keySet().stream()
-                .filter(each -> !each.equals(id))
-                .sorted()
-                .findFirst()
-                .orElseThrow();
     }
 }

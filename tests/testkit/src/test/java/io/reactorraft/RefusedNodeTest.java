@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.third;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.HelloReply.Verdict;
@@ -123,12 +124,5 @@ class RefusedNodeTest {
     /** By one that has applied the log up to there. */
     private static Refusal known(long index) {
         return new Refusal(Verdict.REMOVED, "it was removed", index);
-    }
-
-    private static String third(VirtualCluster cluster, String one, String other) {
-        return cluster.nodes.keySet().stream()
-                .filter(id -> !id.equals(one) && !id.equals(other))
-                .findFirst()
-                .orElseThrow();
     }
 }

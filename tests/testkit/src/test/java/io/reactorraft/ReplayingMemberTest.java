@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.stop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.HelloReply.Verdict;
@@ -21,7 +22,7 @@ class ReplayingMemberTest {
     @Test
     void votesMeanwhileForAMemberThatItsSnapshotNames() {
         VirtualCluster cluster = writtenBehindASnapshot(81);
-        stopAll(cluster, "n1", "n2", "n3");
+        stop(cluster, "n1", "n2", "n3");
         startsSlowly(cluster, "n1");
         cluster.start("n2");
         cluster.pass(SECOND.multipliedBy(6));
@@ -32,7 +33,7 @@ class ReplayingMemberTest {
     @Test
     void aMemberThatTheLogHasNotNamedYetWaitsForTenElectionTimeouts() {
         VirtualCluster cluster = written(82);
-        stopAll(cluster, "n1", "n2", "n3");
+        stop(cluster, "n1", "n2", "n3");
         startsSlowly(cluster, "n1");
         cluster.start("n2");
         cluster.pass(SECOND.multipliedBy(9));
@@ -53,7 +54,7 @@ class ReplayingMemberTest {
                 Told.of(cluster.node("n4").membership().reconcile(List.of(cluster.member("n1"), cluster.member("n4"))));
         cluster.pass(SECOND.multipliedBy(9));
         assertThat(two.value()).hasSize(2);
-        stopAll(cluster, "n1", "n4");
+        stop(cluster, "n1", "n4");
         cluster.start("n1");
         cluster.start("n4");
         cluster.pass(SECOND.multipliedBy(6));
@@ -63,7 +64,7 @@ class ReplayingMemberTest {
     @Test
     void isEndedByNobodysWordBeforeItKnowsItsOwn() {
         VirtualCluster cluster = written(84);
-        stopAll(cluster, "n1", "n2", "n3");
+        stop(cluster, "n1", "n2", "n3");
         startsSlowly(cluster, "n1");
         for (String peer : List.of("n2", "n3")) {
             cluster.network.tell("n1", peer, new Refusal(Verdict.REMOVED, "it was removed", 1_000));
@@ -78,7 +79,7 @@ class ReplayingMemberTest {
     @Test
     void namesItsPeersOnceItIsDone() {
         VirtualCluster cluster = writtenBehindASnapshot(85);
-        stopAll(cluster, "n1", "n2", "n3");
+        stop(cluster, "n1", "n2", "n3");
         startsSlowly(cluster, "n1");
         cluster.pass(SECOND);
         assertThat(cluster.applied("n1")).hasSize(1);
@@ -96,7 +97,7 @@ class ReplayingMemberTest {
         Told<List<Member>> removed = Told.of(cluster.node("n2").membership().remove("n3"));
         cluster.pass(SECOND.multipliedBy(4));
         assertThat(removed.value()).hasSize(2);
-        stopAll(cluster, "n1");
+        stop(cluster, "n1");
         cluster.network.heal();
         cluster.pass(SECOND.multipliedBy(8));
         assertThat(cluster.machine("n3").ending()).isEqualTo(Ending.REMOVED);
@@ -149,13 +150,5 @@ class ReplayingMemberTest {
 
     private static @Nullable String leaderKnownBy(VirtualCluster cluster, String id) {
         return cluster.node(id).status().leadership().leaderId();
-    }
-
-    private static void stopAll(VirtualCluster cluster, String... ids) {
-        for (String id : ids) {
-            Told<Void> stopped = Told.of(cluster.node(id).stop());
-            cluster.pass(SECOND.multipliedBy(10));
-            assertThat(stopped.done()).isTrue();
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.stop;
+import static io.reactorraft.ClusterSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.HardState;
@@ -389,24 +391,5 @@ class SnapshotsOfNodesTest {
         assertThat(cluster.snapshots(away).loadsCancelled()).isZero();
         stop(cluster, away);
         assertThat(cluster.snapshots(away).loadsCancelled()).isEqualTo(1);
-    }
-
-    private static List<String> write(VirtualCluster cluster, String id, int from, int to) {
-        List<String> written = new ArrayList<>();
-        for (int i = from; i < to; i++) {
-            Told<Applied<Long>> told = Told.of(cluster.node(id).propose("w" + i));
-            for (int waited = 0; !told.done() && waited < 1_000; waited++) {
-                cluster.pass(Duration.ofMillis(2));
-            }
-            assertThat(told.value().index()).isPositive();
-            written.add("w" + i);
-        }
-        return written;
-    }
-
-    private static void stop(VirtualCluster cluster, String id) {
-        Told<Void> stopped = Told.of(cluster.node(id).stop());
-        cluster.pass(Duration.ofSeconds(10));
-        assertThat(stopped.done()).isTrue();
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.replicated.RuntimeState;
-import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,8 +27,7 @@ class TimeOfTheLogTest {
                 .setRulesVersion(1)
                 .setRuntimeVersion(version)
                 .build();
-        cluster.network.knows(
-                new PeerStatus(id, true, Instant.EPOCH, null, null, null, Duration.ZERO, Duration.ZERO, standing));
+        cluster.network.says(id, standing);
     }
 
     private static VirtualCluster started(long seed, int size) {

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.leaderOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -123,7 +124,7 @@ class TwoHistoriesTest {
     }
 
     private static void assertIsApart(VirtualCluster cluster, String id, List<String> itsWrites) {
-        String leader = leader(
+        String leader = leaderOf(
                 cluster,
                 Stream.of("n1", "n2", "n3").filter(each -> !each.equals(id)).toArray(String[]::new));
         for (String each : List.of(id, leader)) {
@@ -152,21 +153,8 @@ class TwoHistoriesTest {
         assertThat(cluster.applied(id)).as("its writes are still there").isEqualTo(itsWrites);
     }
 
-    /** Who leads, of those that run. */
-    private static String leader(VirtualCluster cluster, String... running) {
-        for (int i = 0; i < 1_000; i++) {
-            for (String id : running) {
-                if (cluster.node(id).status().leadership().leading()) {
-                    return id;
-                }
-            }
-            cluster.pass(Duration.ofMillis(10));
-        }
-        throw new AssertionError("no leader within 10 s");
-    }
-
     private static void elect(VirtualCluster cluster, String... running) {
-        String leader = leader(cluster, running);
+        String leader = leaderOf(cluster, running);
         cluster.kill(leader);
         cluster.pass(SECOND.multipliedBy(5));
         cluster.start(leader);
@@ -175,7 +163,7 @@ class TwoHistoriesTest {
 
     private static void write(VirtualCluster cluster, String command, String... running) {
         Told<Applied<Long>> written =
-                Told.of(cluster.node(leader(cluster, running)).propose(command));
+                Told.of(cluster.node(leaderOf(cluster, running)).propose(command));
         cluster.pass(SECOND.multipliedBy(2));
         assertThat(written.value().index()).isPositive();
     }

@@ -1,14 +1,13 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.skipWhereHalted;
 import static io.reactorraft.VirtualCluster.Journal.HALF;
 import static io.reactorraft.VirtualCluster.Journal.WITHOUT_RESULT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Standing;
 import io.reactorraft.proto.StateMachineKind;
-import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -36,8 +35,7 @@ class UndoneEntryTest {
                 .setRuntimeVersion(version)
                 .setStateMachine(StateMachineKind.STATE_MACHINE_PRESENT)
                 .build();
-        ALL.forEach(id -> cluster.network.knows(
-                new PeerStatus(id, true, Instant.EPOCH, null, null, null, Duration.ZERO, Duration.ZERO, standing)));
+        ALL.forEach(id -> cluster.network.says(id, standing));
         return cluster;
     }
 
@@ -89,7 +87,7 @@ class UndoneEntryTest {
         Told.of(cluster.node(cluster.leader()).propose(HALF));
         for (int i = 0; i < 300; i++) {
             cluster.pass(Duration.ofMillis(100));
-            skipPoison(cluster);
+            skipWhereHalted(cluster);
             assertThat(ALL).allMatch(id -> cluster.node(id).hasLeaseReads());
         }
         assertThatAllApplied(List.of("before"));
@@ -113,7 +111,7 @@ class UndoneEntryTest {
         cluster.pass(SECOND);
         long index = ALL.stream()
                 .flatMap(id -> cluster.node(id).status().alarms().stream())
-                .mapToLong(UndoneEntryTest::index)
+                .mapToLong(ClusterSteps::haltedAt)
                 .findFirst()
                 .orElseThrow();
         assertThat(Told.of(cluster.node("n3").skip(index)).after(cluster).error())
@@ -178,12 +176,12 @@ class UndoneEntryTest {
                 default -> Told.of(torn.node(id).propose("w" + step));
             }
             torn.pass(Duration.ofMillis(random.nextInt(400)));
-            skipPoison(torn);
+            skipWhereHalted(torn);
         }
         torn.network.heal();
         for (int i = 0; i < 10 || (i < 100 && haveAllHalted(torn)); i++) {
             torn.pass(Duration.ofSeconds(10));
-            skipPoison(torn);
+            skipWhereHalted(torn);
             if (i % 10 == 9) {
                 restartHaltedLeader(torn);
             }
@@ -224,13 +222,13 @@ class UndoneEntryTest {
         cluster.network.isolate("n3");
         cluster.pass(Duration.ofSeconds(10));
         for (int i = 0; i < 10; i++) {
-            skipPoison(cluster);
+            skipWhereHalted(cluster);
             cluster.pass(SECOND);
         }
         cluster.network.heal();
         for (int i = 0; i < 10; i++) {
             cluster.pass(SECOND);
-            skipPoison(cluster);
+            skipWhereHalted(cluster);
         }
         assertThat(cluster.node("n3").status().alarms())
                 .anySatisfy(alarm -> assertThat(alarm.message())
@@ -241,16 +239,6 @@ class UndoneEntryTest {
         for (String id : List.of("n1", "n2")) {
             assertThat(cluster.applied(id)).as(id).containsExactly("before", "after");
         }
-    }
-
-    /** As an operator does who looks at the alarms of all members. */
-    private static void skipPoison(VirtualCluster cluster) {
-        ALL.stream()
-                .flatMap(id -> cluster.node(id).status().alarms().stream())
-                .filter(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED)
-                .mapToLong(UndoneEntryTest::index)
-                .distinct()
-                .forEach(index -> ALL.forEach(id -> Told.of(cluster.node(id).skip(index))));
     }
 
     private static boolean haveAllHalted(VirtualCluster cluster) {
@@ -270,10 +258,6 @@ class UndoneEntryTest {
                 });
     }
 
-    private static long index(Alarm halted) {
-        return Long.parseLong(halted.message().replaceFirst("(?s).*?entry at index (\\d+).*", "$1"));
-    }
-
     private void propose(String command) {
         Told.of(cluster.node(cluster.leader()).propose(command)).after(cluster).value();
     }
@@ -284,7 +268,7 @@ class UndoneEntryTest {
         cluster.pass(Duration.ofSeconds(5));
         long index = cluster.node(leader).status().alarms().stream()
                 .filter(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED)
-                .mapToLong(UndoneEntryTest::index)
+                .mapToLong(ClusterSteps::haltedAt)
                 .findFirst()
                 .orElseThrow();
         Told<Void> skipped = Told.of(cluster.node(leader).skip(index));

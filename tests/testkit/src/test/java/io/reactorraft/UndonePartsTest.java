@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.ClusterSteps.skipWhereHalted;
 import static io.reactorraft.VirtualCluster.Journal.HALF;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -54,12 +55,12 @@ class UndonePartsTest {
                 }
             }
             cluster.pass(Duration.ofMillis(random.nextInt(400)));
-            skipPoison(cluster);
+            skipWhereHalted(cluster);
         }
         cluster.network.heal();
         for (int i = 0; i < 30; i++) {
             cluster.pass(Duration.ofSeconds(10));
-            skipPoison(cluster);
+            skipWhereHalted(cluster);
         }
         String leader = cluster.leader();
         Told.of(cluster.node(leader).part(Locks.class).propose("last"))
@@ -80,16 +81,5 @@ class UndonePartsTest {
 
     static LongStream seeds() {
         return LongStream.rangeClosed(1, 60);
-    }
-
-    /** As an operator does who looks at the alarms of all members. */
-    private static void skipPoison(VirtualCluster cluster) {
-        ALL.stream()
-                .flatMap(id -> cluster.node(id).status().alarms().stream())
-                .filter(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED)
-                .map(alarm -> alarm.message().replaceFirst("(?s).*?entry at index (\\d+).*", "$1"))
-                .mapToLong(Long::parseLong)
-                .distinct()
-                .forEach(index -> ALL.forEach(id -> Told.of(cluster.node(id).skip(index))));
     }
 }

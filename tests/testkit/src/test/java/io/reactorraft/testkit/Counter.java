@@ -10,7 +10,7 @@ import reactor.core.publisher.Mono;
 
 /** Adds up; refuses what is not positive. */
 class Counter implements StateMachine<Long, Long> {
-    private long value;
+    long value;
 
     long value() {
         return value;

@@ -3,7 +3,6 @@ package io.reactorraft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
 import java.nio.ByteBuffer;
@@ -22,32 +21,32 @@ class StateMachineMistakesTest {
 
     /** A counter with one mistake, and what the test says of it. */
     enum Mistake {
-        RESTORE_DOES_NOTHING("restore() does nothing", () -> new Sound() {
+        RESTORE_DOES_NOTHING("restore() does nothing", () -> new Counter() {
             @Override
             public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
                 return snapshot.then();
             }
         }),
-        RESTORE_ANSWERS_EARLY("did not read the snapshot to its end", () -> new Sound() {
+        RESTORE_ANSWERS_EARLY("did not read the snapshot to its end", () -> new Counter() {
             @Override
             public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
                 snapshot.subscribe(buffer -> value = buffer.getLong());
                 return Mono.empty();
             }
         }),
-        RESTORE_KEEPS_OLD_CONTENT("restore() keeps old content", () -> new Sound() {
+        RESTORE_KEEPS_OLD_CONTENT("restore() keeps old content", () -> new Counter() {
             @Override
             public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
                 return snapshot.doOnNext(buffer -> value += buffer.getLong()).then();
             }
         }),
-        SNAPSHOT_READS_LATE("snapshot() reads the state too late", () -> new Sound() {
+        SNAPSHOT_READS_LATE("snapshot() reads the state too late", () -> new Counter() {
             @Override
             public Flux<ByteBuffer> snapshot() {
                 return Flux.defer(super::snapshot);
             }
         }),
-        SNAPSHOT_FILLS_ONE_BUFFER_AGAIN("snapshot() fills one buffer again", () -> new Sound() {
+        SNAPSHOT_FILLS_ONE_BUFFER_AGAIN("snapshot() fills one buffer again", () -> new Counter() {
             private final ByteBuffer one = ByteBuffer.allocate(Long.BYTES);
 
             @Override
@@ -55,7 +54,7 @@ class StateMachineMistakesTest {
                 return Flux.just(one.clear().putLong(value).flip());
             }
         }),
-        SNAPSHOT_FILLS_ONE_BUFFER_FOR_ALL_PARTS("snapshot() fills one buffer again", () -> new Sound() {
+        SNAPSHOT_FILLS_ONE_BUFFER_FOR_ALL_PARTS("snapshot() fills one buffer again", () -> new Counter() {
             @Override
             public Flux<ByteBuffer> snapshot() {
                 ByteBuffer part = ByteBuffer.allocate(1);
@@ -64,13 +63,13 @@ class StateMachineMistakesTest {
                         .map(i -> part.clear().put((byte) (captured >> (8 * i))).flip());
             }
         }),
-        APPLY_ASKS_A_CLOCK("is not deterministic", () -> new Sound() {
+        APPLY_ASKS_A_CLOCK("is not deterministic", () -> new Counter() {
             @Override
             public Long apply(Committed<Long> entry) {
                 return super.apply(entry) + System.nanoTime() % 2;
             }
         }),
-        APPLY_ASKS_A_CLOCK_OF_SECONDS("apply() is not deterministic", () -> new Sound() {
+        APPLY_ASKS_A_CLOCK_OF_SECONDS("apply() is not deterministic", () -> new Counter() {
             @Override
             public Long apply(Committed<Long> entry) {
                 value = System.currentTimeMillis() / 1_000;
@@ -89,37 +88,8 @@ class StateMachineMistakesTest {
         }
     }
 
-    private static class Sound implements StateMachine<Long, Long> {
-        long value;
-
-        @Override
-        public Codec<Long> commandCodec() {
-            return Codec.int64();
-        }
-
-        @Override
-        public Codec<Long> resultCodec() {
-            return Codec.int64();
-        }
-
-        @Override
-        public Long apply(Committed<Long> entry) {
-            return value += entry.command();
-        }
-
-        @Override
-        public Flux<ByteBuffer> snapshot() {
-            return Flux.just(Codec.int64().encode(value));
-        }
-
-        @Override
-        public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
-            return snapshot.doOnNext(buffer -> value = buffer.getLong()).then();
-        }
-    }
-
     /** Its entries come in another order once the map was filled from a snapshot. */
-    private static final class InAHashMap extends Sound {
+    private static final class InAHashMap extends Counter {
         private final Map<Long, Long> sums = new HashMap<>();
 
         @Override
@@ -159,7 +129,7 @@ class StateMachineMistakesTest {
 
     @Test
     void aSoundOnePasses() {
-        SimulatedCluster.of(Sound::new)
+        SimulatedCluster.of(Counter::new)
                 .commands(random -> random.nextLong(1, 10))
                 .check(1, SEEDS);
     }
@@ -174,13 +144,13 @@ class StateMachineMistakesTest {
     @Test
     void clustersOfTheTestRestoreSnapshots() {
         SimulationReport report =
-                SimulatedCluster.of(Sound::new).commands(random -> 1L).run(1);
+                SimulatedCluster.of(Counter::new).commands(random -> 1L).run(1);
         assertThat(report.count(Happening.SNAPSHOT_INSTALLED)).isPositive();
     }
 
     @Test
     void eachNodeNeedsAStateMachineOfItsOwn() {
-        Sound shared = new Sound();
+        Counter shared = new Counter();
         assertThatThrownBy(() ->
                         SimulatedCluster.of(() -> shared).commands(random -> 1L).run(1))
                 .hasMessageContaining("the same state machine twice");
