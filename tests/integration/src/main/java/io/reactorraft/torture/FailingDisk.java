@@ -2,16 +2,13 @@ package io.reactorraft.torture;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /** A disk that fails when it is told to: a library that is loaded before the C library. */
 final class FailingDisk {
-    private static final long COMPILE_SECONDS = 30;
 
     private final Path directory;
     private final Path library;
@@ -24,7 +21,7 @@ final class FailingDisk {
     /** Why none can be made here; empty: it can. */
     static String whyNot() throws InterruptedException {
         try {
-            run("gcc", "--version");
+            Sandbox.run("gcc", "--version");
             return "";
         } catch (IOException missing) {
             return "a failing disk needs gcc on the PATH";
@@ -38,7 +35,7 @@ final class FailingDisk {
             Files.copy(resource, source);
         }
         Path library = directory.resolve("failing-disk.so");
-        run("gcc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl");
+        Sandbox.run("gcc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl");
         return new FailingDisk(directory, library);
     }
 
@@ -64,13 +61,5 @@ final class FailingDisk {
     long failed() throws IOException {
         Path failed = directory.resolve("failed");
         return Files.exists(failed) ? Files.size(failed) : 0;
-    }
-
-    static void run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!process.waitFor(COMPILE_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-            throw new IOException(String.join(" ", command) + ": " + said);
-        }
     }
 }

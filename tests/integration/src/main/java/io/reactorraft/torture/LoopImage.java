@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 final class LoopImage implements AutoCloseable {
     private static final int MEBIBYTES = 128;
     private static final int BYTES_AN_INODE = 16 << 10;
-    private static final long COMMAND_SECONDS = 60;
     private static final int UNMOUNT_TRIES = 50;
     private static final Duration UNMOUNT_PAUSE = Duration.ofMillis(100);
 
@@ -36,7 +35,7 @@ final class LoopImage implements AutoCloseable {
         }
         for (String tool : List.of("mkfs.ext4", "mount", "umount", "cp")) {
             try {
-                run("sh", "-c", "command -v " + tool);
+                Sandbox.run("sh", "-c", "command -v " + tool);
             } catch (IOException missing) {
                 return "losing power needs " + tool + " on the PATH";
             }
@@ -53,8 +52,8 @@ final class LoopImage implements AutoCloseable {
     static LoopImage make(Path image, Path mountPoint, int mebibytes, int bytesAnInode)
             throws IOException, InterruptedException {
         Files.deleteIfExists(image);
-        run("truncate", "-s", mebibytes + "M", image.toString());
-        run(
+        Sandbox.run("truncate", "-s", mebibytes + "M", image.toString());
+        Sandbox.run(
                 "mkfs.ext4",
                 "-q",
                 "-F",
@@ -71,7 +70,7 @@ final class LoopImage implements AutoCloseable {
     /** Mounts an image, which replays its journal. */
     static LoopImage mount(Path image, Path mountPoint) throws IOException, InterruptedException {
         Files.createDirectories(mountPoint);
-        run("mount", "-t", "ext4", "-o", "loop,commit=300", image.toString(), mountPoint.toString());
+        Sandbox.run("mount", "-t", "ext4", "-o", "loop,commit=300", image.toString(), mountPoint.toString());
         return new LoopImage(image, mountPoint);
     }
 
@@ -81,7 +80,7 @@ final class LoopImage implements AutoCloseable {
 
     /** A copy of what reached the disk by now. */
     void copyTo(Path copy) throws IOException, InterruptedException {
-        run("cp", "--sparse=always", image.toString(), copy.toString());
+        Sandbox.run("cp", "--sparse=always", image.toString(), copy.toString());
     }
 
     /** Unmounts; the image stays. */
@@ -98,7 +97,7 @@ final class LoopImage implements AutoCloseable {
     private void unmount() throws IOException, InterruptedException {
         for (int i = 1; ; i++) {
             try {
-                run("umount", mountPoint.toString());
+                Sandbox.run("umount", mountPoint.toString());
                 return;
             } catch (IOException busy) {
                 if (i == UNMOUNT_TRIES) {
@@ -107,19 +106,6 @@ final class LoopImage implements AutoCloseable {
                 System.gc(); // mapped files are given up with their buffers
                 TimeUnit.MILLISECONDS.sleep(UNMOUNT_PAUSE.toMillis());
             }
-        }
-    }
-
-    private static void run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-        if (!process.waitFor(COMMAND_SECONDS, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            throw new IOException(String.join(" ", command) + " took more than " + COMMAND_SECONDS + " s");
-        }
-        if (process.exitValue() != 0) {
-            throw new IOException(String.join(" ", command) + ": " + said.strip());
         }
     }
 }

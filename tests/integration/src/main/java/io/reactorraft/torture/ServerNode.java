@@ -95,13 +95,6 @@ final class ServerNode implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    /** A node that was not killed has to run. */
-    void mustRun() {
-        if (!isAlive()) {
-            throw ended();
-        }
-    }
-
     /** It should not have. */
     ViolationException ended() {
         return new ViolationException(

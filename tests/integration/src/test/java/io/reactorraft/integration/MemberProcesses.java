@@ -190,16 +190,7 @@ final class MemberProcesses implements AutoCloseable {
     }
 
     void await(String what, BooleanSupplier reached) {
-        long end = System.nanoTime() + ServerCluster.SOON.toNanos();
-        while (!reached.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                throw new TooSlow("no " + what + " within " + ServerCluster.SOON + "\n"
-                        + processes.values().stream()
-                                .map(ServerProcess::everything)
-                                .collect(Collectors.joining("\n")));
-            }
-            ServerProcess.pause();
-        }
+        TooSlow.await(what, ServerCluster.SOON, processes.values(), reached);
     }
 
     @Override

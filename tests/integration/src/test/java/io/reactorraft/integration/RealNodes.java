@@ -114,13 +114,7 @@ final class RealNodes implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier reached) {
-        long end = System.nanoTime() + SOON.toNanos();
-        while (!reached.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                throw new TooSlow("no " + what + " within " + SOON);
-            }
-            ServerProcess.pause();
-        }
+        TooSlow.await(what, SOON, List.of(), reached);
     }
 
     @Override

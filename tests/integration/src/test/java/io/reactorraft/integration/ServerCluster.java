@@ -329,10 +329,6 @@ final class ServerCluster implements AutoCloseable {
         Answer send() throws IOException;
     }
 
-    Answer delete(String id, String key) throws IOException {
-        return send(id, request(id, "/v1/kv/" + encoded(key)).DELETE().build());
-    }
-
     URI uri(String id, String path) {
         return URI.create("http://127.0.0.1:" + httpPorts.get(id) + path);
     }
@@ -362,16 +358,7 @@ final class ServerCluster implements AutoCloseable {
 
     /** Looks again until it is so. */
     void await(String what, Duration patience, BooleanSupplier reached) {
-        long end = System.nanoTime() + patience.toNanos();
-        while (!reached.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                throw new TooSlow("no " + what + " within " + patience + "\n"
-                        + processes.values().stream()
-                                .map(ServerProcess::everything)
-                                .collect(Collectors.joining("\n")));
-            }
-            ServerProcess.pause();
-        }
+        TooSlow.await(what, patience, processes.values(), reached);
     }
 
     static List<String> keys(String prefix, int count) {

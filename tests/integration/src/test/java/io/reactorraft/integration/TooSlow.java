@@ -1,10 +1,27 @@
 package io.reactorraft.integration;
 
+import java.time.Duration;
+import java.util.Collection;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
 /** What was waited for did not come in time: on a machine that others use too this says little about what was tested. */
 public final class TooSlow extends AssertionError {
     private static final long serialVersionUID = 1;
 
     TooSlow(String message) {
         super(message);
+    }
+
+    /** Looks again until it is so. A failure shows what these processes have written by then. */
+    static void await(String what, Duration patience, Collection<ServerProcess> processes, BooleanSupplier reached) {
+        long end = System.nanoTime() + patience.toNanos();
+        while (!reached.getAsBoolean()) {
+            if (System.nanoTime() > end) {
+                throw new TooSlow("no " + what + " within " + patience + "\n"
+                        + processes.stream().map(ServerProcess::everything).collect(Collectors.joining("\n")));
+            }
+            ServerProcess.pause();
+        }
     }
 }

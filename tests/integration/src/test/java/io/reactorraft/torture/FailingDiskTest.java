@@ -108,7 +108,7 @@ class FailingDiskTest {
         String whyNot = LoopImage.whyNot();
         assumeTrue(whyNot.isEmpty(), whyNot);
         Path small = Files.createDirectories(directory.resolve("stores"));
-        FailingDisk.run("mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", small.toString());
+        Sandbox.run("mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", small.toString());
         try {
             try (Victim victim = start(Map.of())) {
                 Path ballast = small.resolve("ballast");
@@ -121,7 +121,7 @@ class FailingDiskTest {
             }
             everythingAcknowledgedIsThere();
         } finally {
-            FailingDisk.run("umount", small.toString());
+            Sandbox.run("umount", small.toString());
         }
     }
 

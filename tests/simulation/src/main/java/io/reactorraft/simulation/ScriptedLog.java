@@ -3,7 +3,6 @@ package io.reactorraft.simulation;
 import io.reactorraft.core.LogView;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,6 @@ final class ScriptedLog implements LogView {
     private final List<Entry> entries = new ArrayList<>();
     private long compactedIndex;
     private long compactedTerm;
-    private HardState hardState = HardState.getDefaultInstance();
     private SnapshotMetadata installed = SnapshotMetadata.getDefaultInstance();
 
     /** What a lagging follower is sent: the newest state of the state machine, whatever the log was compacted to. */
@@ -28,14 +26,6 @@ final class ScriptedLog implements LogView {
 
     ScriptedLog(EntrySizes sizes) {
         this.sizes = sizes;
-    }
-
-    HardState hardState() {
-        return hardState;
-    }
-
-    void hardState(HardState newState) {
-        hardState = newState;
     }
 
     ConfState confState() {

@@ -8,7 +8,6 @@ import io.reactorraft.proto.ConfChange;
 import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
 import java.util.ArrayDeque;
@@ -78,10 +77,7 @@ final class ScriptedNode {
             }
             return;
         }
-        persist(
-                ready.hardState() == null ? HardState.getDefaultInstance() : ready.hardState(),
-                ready.entries(),
-                ready.snapshot() == null ? SnapshotMetadata.getDefaultInstance() : ready.snapshot());
+        persist(ready.entries(), ready.snapshot() == null ? SnapshotMetadata.getDefaultInstance() : ready.snapshot());
         apply(ready.committedEntries());
         sent.addAll(ready.messages());
         raw.advance();
@@ -96,12 +92,7 @@ final class ScriptedNode {
         }
         output.print("Processing:");
         output.print(MessagePrinter.print(work.toBuilder().clearResponses().build()));
-        HardState state = HardState.newBuilder()
-                .setTerm(work.getTerm())
-                .setVote(work.getVote())
-                .setCommit(work.getCommit())
-                .build();
-        persist(state, work.getEntriesList(), work.getSnapshot());
+        persist(work.getEntriesList(), work.getSnapshot());
         respond(work, output, sent);
     }
 
@@ -129,10 +120,8 @@ final class ScriptedNode {
         }
     }
 
-    private void persist(HardState state, List<Entry> entries, SnapshotMetadata snapshot) throws CommandException {
-        if (!state.equals(HardState.getDefaultInstance())) {
-            log.hardState(state);
-        }
+    /** No script restarts a node, so the HardState need not be kept. */
+    private void persist(List<Entry> entries, SnapshotMetadata snapshot) throws CommandException {
         if (snapshot.getIndex() == 0) {
             log.append(entries);
             return;

@@ -2,14 +2,9 @@ package io.reactorraft.testkit;
 
 import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
-import io.reactorraft.Ending;
-import io.reactorraft.Leadership;
-import io.reactorraft.Membership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
-import io.reactorraft.RaftStatus;
 import io.reactorraft.Session;
-import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,71 +17,22 @@ import reactor.core.publisher.Mono;
  * The node that a {@link TestRaft} gives to the application: a real one, whose start brings up the rest of the group, and
  * whose proposals and reads fail where the test has ordered it.
  */
-final class ApplicationNode<C, R> implements RaftNode<C, R> {
+final class ApplicationNode<C, R> extends WrappedNode<C, R> {
     private final RaftNode<C, R> node;
     private final NextFailures failures;
     private final Mono<Void> started;
 
     /** @param start starts {@code node} and the rest of the group */
     ApplicationNode(RaftNode<C, R> node, NextFailures failures, Mono<Void> start) {
+        super(node);
         this.node = node;
         this.failures = failures;
         this.started = start.cache();
     }
 
     @Override
-    public String id() {
-        return node.id();
-    }
-
-    @Override
-    public String groupId() {
-        return node.groupId();
-    }
-
-    @Override
-    public RaftStatus status() {
-        return node.status();
-    }
-
-    @Override
     public Mono<Void> start() {
         return started;
-    }
-
-    @Override
-    public Mono<Void> ready() {
-        return node.ready();
-    }
-
-    @Override
-    public Mono<Void> stop() {
-        return node.stop();
-    }
-
-    @Override
-    public Mono<Ending> closed() {
-        return node.closed();
-    }
-
-    @Override
-    public Flux<Leadership> leadership() {
-        return node.leadership();
-    }
-
-    @Override
-    public <T> Flux<T> whileLeader(Function<? super Leadership, ? extends Publisher<? extends T>> work) {
-        return node.whileLeader(work);
-    }
-
-    @Override
-    public <T> Mono<T> leaderOnly(Function<? super Leadership, ? extends Mono<? extends T>> work) {
-        return node.leaderOnly(work);
-    }
-
-    @Override
-    public Mono<Leadership> transferLeadership(String toId) {
-        return node.transferLeadership(toId);
     }
 
     @Override
@@ -111,31 +57,6 @@ final class ApplicationNode<C, R> implements RaftNode<C, R> {
     @Override
     public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
         return new FailingPart<>(node.part(type));
-    }
-
-    @Override
-    public Mono<Void> skip(long index) {
-        return node.skip(index);
-    }
-
-    @Override
-    public boolean hasLeaseReads() {
-        return node.hasLeaseReads();
-    }
-
-    @Override
-    public Mono<Void> setLeaseReads(boolean on) {
-        return node.setLeaseReads(on);
-    }
-
-    @Override
-    public Membership membership() {
-        return node.membership();
-    }
-
-    @Override
-    public Mono<SnapshotMeta> snapshot() {
-        return node.snapshot();
     }
 
     @Override

@@ -122,10 +122,6 @@ final class CoreGroup implements Arena, CoreNode.Agreed {
         return node == null || node.process().dead() ? null : node;
     }
 
-    Safety safety() {
-        return safety;
-    }
-
     // ---------------------------------------------------------------------------------------------------- its clients
 
     private void clients() {

@@ -4,19 +4,13 @@ import io.reactorraft.Applied;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
-import io.reactorraft.Ending;
-import io.reactorraft.Leadership;
-import io.reactorraft.Membership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
-import io.reactorraft.RaftStatus;
 import io.reactorraft.Session;
-import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.VirtualNode;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -24,12 +18,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A simulated node whose clients use a part of its state, and not the application's own. */
-final class PartNode<C, R> implements RaftNode<C, R> {
-    private final RaftNode<?, ?> node;
+final class PartNode<C, R> extends WrappedNode<C, R> {
     private final RaftPart<Replica<C, R>, C, R> part;
 
     private PartNode(RaftNode<?, ?> node, RaftPart<Replica<C, R>, C, R> part) {
-        this.node = node;
+        super(node);
         this.part = part;
     }
 
@@ -78,61 +71,6 @@ final class PartNode<C, R> implements RaftNode<C, R> {
     }
 
     @Override
-    public String id() {
-        return node.id();
-    }
-
-    @Override
-    public String groupId() {
-        return node.groupId();
-    }
-
-    @Override
-    public RaftStatus status() {
-        return node.status();
-    }
-
-    @Override
-    public Mono<Void> start() {
-        return node.start();
-    }
-
-    @Override
-    public Mono<Void> ready() {
-        return node.ready();
-    }
-
-    @Override
-    public Mono<Void> stop() {
-        return node.stop();
-    }
-
-    @Override
-    public Mono<Ending> closed() {
-        return node.closed();
-    }
-
-    @Override
-    public Flux<Leadership> leadership() {
-        return node.leadership();
-    }
-
-    @Override
-    public <T> Flux<T> whileLeader(Function<? super Leadership, ? extends Publisher<? extends T>> work) {
-        return node.whileLeader(work);
-    }
-
-    @Override
-    public <T> Mono<T> leaderOnly(Function<? super Leadership, ? extends Mono<? extends T>> work) {
-        return node.leaderOnly(work);
-    }
-
-    @Override
-    public Mono<Leadership> transferLeadership(String toId) {
-        return node.transferLeadership(toId);
-    }
-
-    @Override
     public Mono<Applied<R>> propose(C command) {
         return part.propose(command);
     }
@@ -148,37 +86,7 @@ final class PartNode<C, R> implements RaftNode<C, R> {
     }
 
     @Override
-    public Mono<Void> skip(long index) {
-        return node.skip(index);
-    }
-
-    @Override
-    public boolean hasLeaseReads() {
-        return node.hasLeaseReads();
-    }
-
-    @Override
-    public Mono<Void> setLeaseReads(boolean on) {
-        return node.setLeaseReads(on);
-    }
-
-    @Override
-    public Membership membership() {
-        return node.membership();
-    }
-
-    @Override
-    public Mono<SnapshotMeta> snapshot() {
-        return node.snapshot();
-    }
-
-    @Override
     public <T> Mono<T> read(Consistency consistency, Supplier<? extends @Nullable T> query) {
         return part.read(consistency, state -> query.get());
-    }
-
-    @Override
-    public Mono<Long> readIndex(Consistency consistency) {
-        return node.readIndex(consistency);
     }
 }

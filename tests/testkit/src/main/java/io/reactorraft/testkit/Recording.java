@@ -11,10 +11,6 @@ import java.util.TreeMap;
 final class Recording {
     private final TreeMap<Long, Committed<byte[]>> commands = new TreeMap<>();
 
-    boolean isEmpty() {
-        return commands.isEmpty();
-    }
-
     /** Notes a command in its encoded form, unless another replica has applied it before. */
     void add(Committed<?> entry, byte[] command) {
         commands.computeIfAbsent(

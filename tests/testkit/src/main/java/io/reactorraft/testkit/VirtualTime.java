@@ -35,10 +35,6 @@ final class VirtualTime {
         return happened;
     }
 
-    void after(Duration delay, Runnable task) {
-        after(delay.toNanos(), task);
-    }
-
     void after(long delayNanos, Runnable task) {
         if (waiting.size() >= MAX_WAITING) {
             throw new IllegalStateException(
