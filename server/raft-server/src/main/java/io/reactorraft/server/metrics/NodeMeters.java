@@ -86,7 +86,7 @@ final class NodeMeters implements RaftMetrics {
         return sum == null ? own : own.andThen(sum);
     }
 
-    /** The meter that has several metrics under one name, told apart by a tag; null where there is none. */
+    /** The meter that has several metrics under one name, told apart by a tag; null: none. All but {@code raft.alarm} are deprecated. */
     private @Nullable LongConsumer sum(Metric metric, Tags group, Tags tags) {
         return switch (metric) {
             case PROPOSALS_APPLIED -> counter("raft.proposals", tags.and("outcome", "applied"));

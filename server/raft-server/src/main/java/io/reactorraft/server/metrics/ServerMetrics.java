@@ -66,7 +66,7 @@ public final class ServerMetrics implements AutoCloseable {
     private final MultiGauge skewSeconds =
             rows("raft.peer.clock.skew.seconds", "Seconds that the peer's wall clock is ahead of ours");
     private final MultiGauge lag = rows("raft.peer.lag", "Entries that the peer's log is behind, as its leader knows");
-    private final MultiGauge lagEntries = rows("raft.peer.lag.entries", "The same as raft_peer_lag");
+    private final MultiGauge lagEntries = rows("raft.peer.lag.entries", "Deprecated, use raft_peer_lag");
     private final MultiGauge tolerance =
             rows("raft.failure.tolerance", "Voters that may fail before the group stops, as its leader knows");
 
