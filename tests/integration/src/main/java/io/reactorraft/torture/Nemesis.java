@@ -23,6 +23,8 @@ final class Nemesis implements MemberNemesis.Blows {
     /** To start more than these at once takes most of a minute: that is done half as often. */
     private static final int USUAL_NODES = 3;
 
+    private static final long FAILED_END_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final int LARGE_BYTES = 512 << 10;
 
     private final Crew crew;
@@ -45,12 +47,17 @@ final class Nemesis implements MemberNemesis.Blows {
         ONE_WAY(3),
         DISK_FULL(1),
         SLOW_DISK(2),
+        FAILING_DISK(2),
         MEMBERSHIP(9);
 
         private final int weight;
 
         Kind(int weight) {
             this.weight = weight;
+        }
+
+        boolean needsStart() {
+            return this == KILL || this == FAILING_DISK;
         }
 
         /** As on the command line. */
@@ -91,7 +98,7 @@ final class Nemesis implements MemberNemesis.Blows {
     /** One blow, its undoing, and a while of peace. */
     void strike() throws IOException, InterruptedException {
         Kind kind = kinds.get(random.nextInt(kinds.size()));
-        if (kind == Kind.KILL && isTooSoon() && kinds.stream().anyMatch(each -> each != Kind.KILL)) {
+        if (kind.needsStart() && isTooSoon() && !kinds.stream().allMatch(Kind::needsStart)) {
             return;
         }
         if (kind == Kind.MEMBERSHIP) {
@@ -116,7 +123,7 @@ final class Nemesis implements MemberNemesis.Blows {
     @Override
     public void deal(ServerNode victim) throws IOException, InterruptedException {
         List<Kind> able = kinds.stream()
-                .filter(each -> each != Kind.MEMBERSHIP && each != Kind.DISK_FULL)
+                .filter(each -> each != Kind.MEMBERSHIP && each != Kind.DISK_FULL && each != Kind.FAILING_DISK)
                 .filter(each -> each != Kind.KILL || !isTooSoon())
                 .toList();
         if (!able.isEmpty()) {
@@ -133,6 +140,7 @@ final class Nemesis implements MemberNemesis.Blows {
             case ONE_WAY -> oneWay(victim);
             case DISK_FULL -> diskFull(victim);
             case SLOW_DISK -> slowDisk(victim);
+            case FAILING_DISK -> failingDisk(victim);
             case MEMBERSHIP -> throw new AssertionError("it has no victim");
         }
     }
@@ -277,6 +285,28 @@ final class Nemesis implements MemberNemesis.Blows {
         } else {
             during("stalled disk of " + victim.id(), disk::freeze, disk::thaw);
         }
+    }
+
+    /** A member must end at its first write that fails. What it could not sync is then often lost, too. */
+    private void failingDisk(ServerNode wanted) throws IOException, InterruptedException {
+        List<ServerNode> writing = crew.of(Set.of(Crew.Duty.MEMBER));
+        ServerNode victim = writing.contains(wanted) ? wanted : writing.get(0);
+        String call = random.nextBoolean() ? "sync" : "write";
+        boolean power = random.nextBoolean();
+        lastKill = System.nanoTime();
+        tell("each " + call + " of " + victim.id() + " fails" + (power ? ", then power lost" : ""));
+        victim.disk().fail(call);
+        while (victim.isAlive() && System.nanoTime() - lastKill < FAILED_END_NANOS) {
+            TimeUnit.MILLISECONDS.sleep(50); // not by the dice, or a seed would not repeat its faults
+        }
+        if (victim.isAlive() || victim.exitCode() == 0) {
+            throw new ViolationException(victim.id() + " did not end with an error, though each " + call + " failed");
+        }
+        victim.disk().mend(call);
+        if (power) {
+            victim.disk().losePower();
+        }
+        crew.start(List.of(victim));
     }
 
     /** Full, with writes that need room. */

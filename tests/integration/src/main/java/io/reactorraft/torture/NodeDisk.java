@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The disk of one node: it can be slow, full, or lose what was not synced. Used on one thread. */
+/** The disk of one node: it can be slow, full, fail, or lose what was not synced. Used on one thread. */
 final class NodeDisk implements AutoCloseable {
     /** Sparse. The log keeps thousands of entries, and those that fill it are large. */
     private static final int MEBIBYTES = 3 << 10;
@@ -47,6 +47,15 @@ final class NodeDisk implements AutoCloseable {
 
     void fast() throws IOException {
         syncs.end("sync-slow");
+    }
+
+    /** Each sync, or each write, fails from now on, until {@link #mend}. */
+    void fail(String call) throws IOException {
+        syncs.begin(call + "-eio");
+    }
+
+    void mend(String call) throws IOException {
+        syncs.end(call + "-eio");
     }
 
     /** Nothing can be written from now on, until {@link #thaw}; everything written before is made durable by it. */

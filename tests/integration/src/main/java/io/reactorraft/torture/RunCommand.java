@@ -43,7 +43,8 @@ final class RunCommand implements Callable<Integer> {
             paramLabel = "FAULT",
             converter = KindConverter.class,
             description =
-                    "which ones: kill, pause, partition, one-way, disk-full, slow-disk, membership; all of them unless given")
+                    "which ones: kill, pause, partition, one-way, disk-full, slow-disk, failing-disk, membership; all of"
+                            + " them unless given")
     private Set<Nemesis.Kind> nemesis = EnumSet.allOf(Nemesis.Kind.class);
 
     @Option(

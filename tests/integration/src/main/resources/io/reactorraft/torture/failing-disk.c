@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
@@ -34,6 +35,18 @@ static int meant(int fd) {
     return named(path);
 }
 
+static int mapped(void *address) {
+    FILE *maps = fopen("/proc/self/maps", "re");
+    char line[PATH_MAX + 128];
+    unsigned long from, to, at = (unsigned long) address;
+    int found = 0;
+    while (maps && !found && fgets(line, sizeof line, maps)) {
+        found = sscanf(line, "%lx-%lx", &from, &to) == 2 && from <= at && at < to && named(line);
+    }
+    if (maps) fclose(maps);
+    return found;
+}
+
 static int fails(const char *what) {
     if (!told(what)) return 0;
     char path[PATH_MAX];
@@ -47,14 +60,20 @@ static int fails(const char *what) {
 
 #define REAL(name) __typeof__(name) *real = (__typeof__(name) *) dlsym(RTLD_NEXT, #name)
 
-static int sync_fails(int fd) {
-    if (!meant(fd)) return 0;
+static int sync_fails(void) {
     if (told("sync-slow")) nanosleep(&(struct timespec){1, 200000000}, NULL);
     return fails("sync-eio");
 }
 
-int fsync(int fd) { REAL(fsync); return sync_fails(fd) ? -1 : real(fd); }
-int fdatasync(int fd) { REAL(fdatasync); return sync_fails(fd) ? -1 : real(fd); }
+int fsync(int fd) { REAL(fsync); return meant(fd) && sync_fails() ? -1 : real(fd); }
+int fdatasync(int fd) { REAL(fdatasync); return meant(fd) && sync_fails() ? -1 : real(fd); }
+
+// The log flushes its mapped pages with this one.
+int msync(void *address, size_t length, int flags) {
+    REAL(msync);
+    int troubled = told("sync-slow") || told("sync-eio"); // first, as finding the file takes long
+    return troubled && mapped(address) && sync_fails() ? -1 : real(address, length, flags);
+}
 
 ssize_t write(int fd, const void *bytes, size_t count) {
     REAL(write);
