@@ -40,10 +40,11 @@ class ContainerTest {
     @Test
     void aReadOnlyRootNoHomeAndAnotherUserAreEnough() throws IOException {
         assumeTrue(mayMount(), "skipped: needs root and unshare");
-        String recipe = Files.readString(RECIPE);
+        String recipe = Files.readString(RECIPE).replace("\\\n", "").replace("/app/", directory + "/");
         String user = only(recipe, "USER (\\d+):");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path jar = Files.copy(ServerProcess.JAR, directory.resolve("raft-server.jar"));
+        Files.copy(ServerProcess.JAR, directory.resolve("raft-server.jar"));
+        build(only(recipe, "RUN (.*-Xshare:dump.*)"));
         Path data = Files.createDirectory(directory.resolve("data"));
         Files.setAttribute(data, "unix:uid", Integer.valueOf(user));
         List<Integer> ports = FreePorts.find(2);
@@ -51,13 +52,23 @@ class ContainerTest {
         command.addAll(List.of("sh", "-c", READ_ONLY, "sh", data.toString(), user));
         command.add("JAVA_TOOL_OPTIONS=" + only(recipe, "ENV JAVA_TOOL_OPTIONS=\"([^\"]*)\""));
         command.add("RAFT_DATA_DIR=" + data + "/" + only(recipe, "ENV RAFT_DATA_DIR=/data/(.*)"));
-        command.addAll(List.of(ServerProcess.java(), "-jar", jar.toString(), "serve", "--id", "n1"));
+        command.addAll(List.of(ServerProcess.java(), "-Xshare:on")); // it ends if it cannot use the archive
+        command.addAll(List.of(only(recipe, "ENTRYPOINT \\[\"java\", \"(.*)\"]").split("\", +\"")));
+        command.addAll(List.of("serve", "--id", "n1"));
         command.addAll(List.of("--http-listen", "127.0.0.1:" + ports.get(0)));
         command.addAll(List.of("--initial-cluster", "n1=127.0.0.1:" + ports.get(1)));
         try (ServerProcess member = ServerProcess.run(directory.resolve("logs"), "n1", command)) {
             member.awaitOut(line -> line.startsWith("ready id=n1 "), SOON);
             member.signal("TERM");
             assertThat(member.awaitExit(SOON)).as(member.everything()).isZero();
+        }
+    }
+
+    private void build(String step) {
+        String path = "PATH=" + Path.of(ServerProcess.java()).getParent() + ":" + System.getenv("PATH");
+        try (ServerProcess shell =
+                ServerProcess.run(directory.resolve("logs"), "build", List.of("env", path, "sh", "-c", step))) {
+            assertThat(shell.awaitExit(SOON)).as(shell.everything()).isZero();
         }
     }
 
