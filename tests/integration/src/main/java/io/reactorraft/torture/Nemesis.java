@@ -23,6 +23,9 @@ final class Nemesis implements MemberNemesis.Blows {
     /** To start more than these at once takes most of a minute: that is done half as often. */
     private static final int USUAL_NODES = 3;
 
+    /** The exit code of a member whose disk has failed. */
+    private static final int FAILED = 1;
+
     private static final long FAILED_END_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final int LARGE_BYTES = 512 << 10;
@@ -295,12 +298,13 @@ final class Nemesis implements MemberNemesis.Blows {
         boolean power = random.nextBoolean();
         lastKill = System.nanoTime();
         tell("each " + call + " of " + victim.id() + " fails" + (power ? ", then power lost" : ""));
+        long failures = victim.disk().failures();
         victim.disk().fail(call);
         while (victim.isAlive() && System.nanoTime() - lastKill < FAILED_END_NANOS) {
             TimeUnit.MILLISECONDS.sleep(50); // not by the dice, or a seed would not repeat its faults
         }
-        if (victim.isAlive() || victim.exitCode() == 0) {
-            throw new ViolationException(victim.id() + " did not end with an error, though each " + call + " failed");
+        if (victim.isAlive() || victim.exitCode() != FAILED || victim.disk().failures() == failures) {
+            throw new ViolationException(victim.id() + " did not end with " + FAILED + " after a failed " + call);
         }
         victim.disk().mend(call);
         if (power) {

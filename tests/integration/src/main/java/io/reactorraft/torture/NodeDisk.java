@@ -54,6 +54,11 @@ final class NodeDisk implements AutoCloseable {
         syncs.begin(call + "-eio");
     }
 
+    /** How many calls have failed so far. */
+    long failures() throws IOException {
+        return syncs.failed();
+    }
+
     void mend(String call) throws IOException {
         syncs.end(call + "-eio");
     }
