@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The start script of {@code server/deploy}, called through a link. */
 class StartScriptTest {
@@ -27,10 +29,13 @@ class StartScriptTest {
 
     private final List<Integer> ports = FreePorts.find(2);
 
-    @Test
-    void laterStartsUseTheArchiveOfTheFirstOneUntilTheJarChanges() throws IOException {
+    /** With a large heap, Java has other pointers, and needs another archive. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmx1g", "-Xmx40g"})
+    void laterStartsUseTheArchiveOfTheFirstOneUntilTheJarChanges(String heap) throws IOException {
+        String options = "JAVA_OPTS=" + heap + " -Xlog:class+load";
         Path jar = install("programs");
-        try (ServerProcess first = serve("CLASS_ARCHIVE_SECONDS=5")) {
+        try (ServerProcess first = serve(options)) {
             long end = System.nanoTime() + SOON.toNanos();
             while (!hasArchive() && System.nanoTime() < end) {
                 ServerProcess.pause();
@@ -40,12 +45,12 @@ class StartScriptTest {
                     .isTrue();
             stop(first);
         }
-        try (ServerProcess second = serve("JAVA_OPTS=-Xshare:on -Xlog:class+load")) {
+        try (ServerProcess second = serve(options)) {
             assertThat(second.outLines()).anyMatch(line -> line.contains(FROM_ARCHIVE));
             stop(second);
         }
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
-        try (ServerProcess third = run(List.of("JAVA_OPTS=-Xshare:on -Xlog:class+load"), "--version")) {
+        try (ServerProcess third = run(List.of(options), "--version")) {
             assertThat(third.awaitExit(SOON)).as(third.everything()).isZero();
             assertThat(third.outLines()).isNotEmpty().noneMatch(line -> line.contains(FROM_ARCHIVE));
         }
@@ -84,7 +89,7 @@ class StartScriptTest {
 
     private ServerProcess serve(String variable) {
         ServerProcess member = run(
-                List.of(variable),
+                List.of(variable, "CLASS_ARCHIVE_SECONDS=5"),
                 "serve",
                 "--id=n1",
                 "--data-dir=" + directory.resolve("data * of n1"),
