@@ -33,9 +33,6 @@ record LogDirectory(Path root) {
     /** A file that Chronicle makes in each directory. The log never reads it. */
     static final String CHRONICLES_OWN = "metadata.cq4t";
 
-    /** A segment that holds nothing any more: an earlier version kept a few, to write them again. */
-    private static final String OLD = ".old";
-
     /** Where an opening whose first segment is {@code cycle} writes. */
     Path queue(int cycle) {
         return root.resolve(SEGMENTS).resolve(String.format(Locale.ROOT, "%08d", cycle));
@@ -96,8 +93,8 @@ record LogDirectory(Path root) {
 
     private static boolean isLeftover(Path file) {
         return Files.isRegularFile(file)
-                && (SegmentName.cycle(name(file), Preallocation.SUFFIX) >= 0
-                        || SegmentName.cycle(name(file), OLD) >= 0
+                && (SegmentName.cycle(name(file), SegmentName.PREPARED) >= 0
+                        || SegmentName.cycle(name(file), SegmentName.OLD) >= 0
                         || name(file).equals(CHRONICLES_OWN));
     }
 

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -27,9 +26,6 @@ import java.util.function.LongSupplier;
 interface Preallocation {
 
     Preallocation DISK = Preallocation::fill;
-
-    /** A file with this suffix in place of a segment's becomes that segment when Chronicle first needs it. */
-    String SUFFIX = ".precreated";
 
     /** As {@link FileStore#type} names them. */
     Set<String> COPYING_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs");
@@ -57,8 +53,7 @@ interface Preallocation {
 
     /** The file that is to become {@code segment}. */
     static Path file(Path segment) {
-        String name = Objects.toString(segment.getFileName());
-        return segment.resolveSibling(name.substring(0, name.length() - SegmentName.SUFFIX.length()) + SUFFIX);
+        return SegmentName.with(SegmentName.PREPARED, segment);
     }
 
     private static void fill(Path file, int bytes) throws IOException {

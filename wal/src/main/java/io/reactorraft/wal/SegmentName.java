@@ -1,5 +1,6 @@
 package io.reactorraft.wal;
 
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -16,6 +17,12 @@ final class SegmentName {
     /** What Chronicle calls an hourly file. */
     static final String SUFFIX = ".cq4";
 
+    /** A file with this suffix becomes the segment when Chronicle first needs it. */
+    static final String PREPARED = ".precreated";
+
+    /** A segment that holds nothing any more, and is about to be deleted. */
+    static final String OLD = ".old";
+
     static final long CYCLE_MILLIS = 3_600_000;
 
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd-HH'F'");
@@ -30,6 +37,11 @@ final class SegmentName {
             throw new IllegalArgumentException("there is no segment " + cycle);
         }
         return NAME.format(LocalDateTime.ofEpochSecond(cycle * CYCLE_MILLIS / 1_000, 0, ZoneOffset.UTC)) + SUFFIX;
+    }
+
+    /** The file beside a segment that has its name, but another suffix. */
+    static Path with(String suffix, Path segment) {
+        return segment.resolveSibling(String.valueOf(segment.getFileName()).replace(SUFFIX, suffix));
     }
 
     /** The cycle of a file name; -1 where it is not a segment's. */

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files for the segments to come, made ahead in the background.
+ * Files for the segments to come, made ahead in the background. Old ones are deleted there, too.
  *
  * <p>If none can be made, for lack of room or of file handles, the disk counts as full. That is tried again every {@value
  * #RETRY_MILLIS} ms. What fails here is no harm to what was written, so it ends nothing.
@@ -95,6 +95,17 @@ final class SegmentSupply {
             current = attempt;
         }
         return current.join();
+    }
+
+    /** Deletes a file before the next one is made. No write waits for that: it takes longer than many syncs. */
+    void delete(Path old) {
+        background.execute(() -> {
+            try {
+                Files.deleteIfExists(old);
+            } catch (IOException failed) {
+                log.warn("{} cannot be deleted, and the next start tries again: {}", old, SystemErrors.explain(failed));
+            }
+        });
     }
 
     /** Ends what is under way, and removes the files after {@code last} that became no segment. */

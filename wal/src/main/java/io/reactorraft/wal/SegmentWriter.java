@@ -8,6 +8,7 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import net.openhft.chronicle.bytes.MappedBytes;
@@ -321,11 +322,12 @@ final class SegmentWriter implements AutoCloseable {
         wasSynced = false;
     }
 
-    /** Deletes a segment that nobody needs any more. */
+    /** Takes a segment that nobody needs any more out of the log, for good. */
     void delete(Path segment) throws IOException {
         handles.lend();
-        Files.delete(segment);
+        Path old = Files.move(segment, SegmentName.with(SegmentName.OLD, segment), StandardCopyOption.ATOMIC_MOVE);
         LogDirectory.sync(LogDirectory.parent(segment));
+        supply.delete(old);
         queue.refreshDirectoryListing();
         handles.keep();
     }

@@ -188,7 +188,7 @@ class FullDiskTest {
         close();
 
         try (Stream<Path> files = java.nio.file.Files.walk(directory)) {
-            assertThat(files).noneMatch(file -> file.toString().endsWith(Preallocation.SUFFIX));
+            assertThat(files).noneMatch(file -> file.toString().endsWith(SegmentName.PREPARED));
         }
     }
 

@@ -97,11 +97,11 @@ class OpeningTest {
     @Test
     void whatAnOpeningLeftThatCameToNothingIsInNobodysWay() throws IOException {
         Path queue = Files.createDirectories(new LogDirectory(directory).queue(2));
-        Path partial = queue.resolve(SegmentName.of(2).replace(SegmentName.SUFFIX, Preallocation.SUFFIX));
+        Path partial = queue.resolve(SegmentName.of(2).replace(SegmentName.SUFFIX, SegmentName.PREPARED));
         Files.write(partial, new byte[5_000]);
         Files.write(queue.resolve("metadata.cq4t"), new byte[100]); // not ready: Chronicle would wait for it
         Path older = Objects.requireNonNull(segment.getParent())
-                .resolve(SegmentName.of(9).replace(SegmentName.SUFFIX, Preallocation.SUFFIX));
+                .resolve(SegmentName.of(9).replace(SegmentName.SUFFIX, SegmentName.PREPARED));
         Files.write(older, new byte[5_000]);
 
         ChronicleLogStore store = Logs.open(directory);

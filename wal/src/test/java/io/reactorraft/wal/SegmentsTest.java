@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -106,9 +107,29 @@ class SegmentsTest {
         assertThat(Logs.read(store, first, 201)).isEqualTo(Logs.entries(first, 200, ENTRY));
     }
 
-    /** Such a file was going to be written again. */
     @Test
-    void whatAnEarlierVersionKeptForLaterGoesAtTheNextStart() throws IOException {
+    void writesGoOnWhileOldSegmentsWaitToBeDeleted() throws IOException {
+        appendOneByOne(1, 100);
+        store.mark(Logs.GROUP, Logs.snapshot(Logs.GROUP, 90)).block(Logs.SOON);
+        Path old = SegmentName.with(SegmentName.OLD, Logs.segments(directory).get(0));
+        CompletableFuture<Void> freed = new CompletableFuture<>();
+        holdTheReadingThread(freed);
+
+        try {
+            store.compact(Logs.GROUP, 90).block(Logs.SOON);
+            store.append(Logs.GROUP, Logs.hardState(7, "n2", 0), List.of()).block(Logs.SOON);
+            assertThat(old).exists();
+        } finally {
+            freed.complete(null);
+        }
+
+        assertThat(Logs.read(store, 100, 101)).hasSize(1); // on the thread that deletes
+        assertThat(old).doesNotExist();
+    }
+
+    /** The process was killed before it could delete the file. */
+    @Test
+    void anOldSegmentGoesAtTheNextStart() throws IOException {
         appendOneByOne(1, 10);
         Path segment = Logs.segments(directory).get(0);
         Path old = Files.copy(segment, segment.resolveSibling("19700101-00F.old"));
@@ -199,7 +220,7 @@ class SegmentsTest {
 
     private List<Path> prepared() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(file -> file.toString().endsWith(Preallocation.SUFFIX))
+            return files.filter(file -> file.toString().endsWith(SegmentName.PREPARED))
                     .toList();
         }
     }
@@ -309,11 +330,29 @@ class SegmentsTest {
             highest = Math.max(highest, size.get());
             assertThat(highest).as("at entry %d", index).isLessThanOrEqualTo(bound);
         }
+        Logs.read(store, 12_000, 12_001); // on the thread that deletes
         assertThat(Logs.diskUse(directory.resolve("bounded")))
                 .as("what is measured is what is taken, but for the files beside segments")
                 .isLessThanOrEqualTo(size.get() + (1 << 20));
         assertThat(highest).as("the bound is no fantasy").isGreaterThan(bound / 3);
         assertThat(store.view(Logs.GROUP).firstIndex()).isGreaterThan(7_500);
+    }
+
+    /** A read that is done before its subscriber comes tells it on the caller's thread, so this reads until one is not. */
+    private void holdTheReadingThread(CompletableFuture<Void> until) {
+        Thread test = Thread.currentThread();
+        CompletableFuture<Boolean> held;
+        do {
+            CompletableFuture<Boolean> told = new CompletableFuture<>();
+            store.read(Logs.GROUP, 1, 2, 0).subscribe(entries -> {
+                boolean holds = !test.equals(Thread.currentThread());
+                told.complete(holds);
+                if (holds) {
+                    until.join();
+                }
+            });
+            held = told;
+        } while (!held.join());
     }
 
     private void appendOneByOne(long first, long last) {
