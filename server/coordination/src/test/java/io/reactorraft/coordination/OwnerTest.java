@@ -10,7 +10,6 @@ import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -23,31 +22,8 @@ class OwnerTest {
     private final Workers workers = new Workers(threads, threads, () -> threads.now(TimeUnit.NANOSECONDS));
 
     /** Opens sessions, and answers nothing else. */
-    private static final class SilentGroup implements Group {
+    private static final class SilentGroup extends FollowingGroup {
         private int asked;
-
-        @Override
-        public String id() {
-            return "one";
-        }
-
-        @Override
-        public Mono<Void> ready() {
-            return Mono.empty();
-        }
-
-        @Override
-        public Mono<Void> ended() {
-            return Mono.never();
-        }
-
-        @Override
-        public boolean leads() {
-            return false;
-        }
-
-        @Override
-        public void beforeStop(Supplier<Mono<Void>> work) {}
 
         @Override
         public Mono<Result> propose(Command command) {

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,7 +55,7 @@ class SessionKeeperTest {
     }
 
     /** Takes its time to open a session, as during an election, and answers all else at once. */
-    private final class SlowGroup implements Group {
+    private final class SlowGroup extends FollowingGroup {
         private final CoordinationState state = new CoordinationState();
         private final Duration timeToOpen;
         private long index;
@@ -75,28 +74,5 @@ class SessionKeeperTest {
         public <T> Mono<T> read(Consistency consistency, Function<CoordinationState, ? extends @Nullable T> query) {
             return Mono.fromSupplier(() -> query.apply(state));
         }
-
-        @Override
-        public String id() {
-            return "one";
-        }
-
-        @Override
-        public Mono<Void> ready() {
-            return Mono.empty();
-        }
-
-        @Override
-        public Mono<Void> ended() {
-            return Mono.never();
-        }
-
-        @Override
-        public boolean leads() {
-            return false;
-        }
-
-        @Override
-        public void beforeStop(Supplier<Mono<Void>> work) {}
     }
 }
