@@ -97,7 +97,7 @@ final class SegmentSupply {
         return current.join();
     }
 
-    /** Deletes a file before the next one is made. No write waits for that: it takes longer than many syncs. */
+    /** Deletes a file in the background, as that takes longer than many syncs. The next file is made after it. */
     void delete(Path old) {
         background.execute(() -> {
             try {
