@@ -8,45 +8,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Each write that the log's thread takes ends once, with success or an error, also while the log closes or fails. */
 public final class WalScenes {
 
-    private static final class Write extends Work {
-        Write(AtomicInteger waiting) {
-            super(waiting);
-        }
-
-        @Override
-        Durability write(WalWriter writer) {
-            return Durability.SYNCED;
-        }
-
-        @Override
-        void publish(WalWriter writer) {}
-    }
-
     private static void scene(int failsAt, int works, boolean closes) throws Exception {
         CountDownLatch ended = new CountDownLatch(1);
         WalWriter writer = new WalWriter();
         writer.failsAt = failsAt;
-        WalThread wal = new WalThread("wal", 100, new WalThread.Life() {
-            @Override
-            public WalWriter open() {
-                return writer;
-            }
-
-            @Override
-            public void ready(WalWriter ready) {}
-
-            @Override
-            public void ended(Throwable failure, boolean drained) {
-                ended.countDown();
-            }
-        });
+        WalThread wal = new WalThread("wal", 100, () -> writer);
         wal.start();
         AtomicInteger waiting = new AtomicInteger();
         CountDownLatch told = new CountDownLatch(2 * works);
         List<String> outcomes = new ArrayList<>();
         Runnable submit = () -> {
             for (int i = 0; i < works; i++) {
-                wal.submit(new Write(waiting)).subscribe(none -> {}, error -> tell(outcomes, told, "failed"), () -> tell(outcomes, told, "done"));
+                wal.submit(new Work(waiting, nothing -> {})).subscribe(none -> {}, error -> tell(outcomes, told, "failed"), () -> tell(outcomes, told, "done"));
             }
         };
         Thread a = new Thread(submit);
@@ -54,7 +27,7 @@ public final class WalScenes {
         a.start();
         b.start();
         if (closes) { // while the threads submit
-            Write taken = new Write(waiting);
+            Work taken = new Work(waiting, nothing -> {});
             AtomicInteger done = new AtomicInteger();
             CountDownLatch over = new CountDownLatch(1);
             wal.submit(taken).doOnSuccess(none -> done.incrementAndGet()).doFinally(end -> over.countDown()).subscribe(none -> {}, error -> {});
@@ -67,7 +40,7 @@ public final class WalScenes {
         told.await();
         a.join();
         b.join();
-        wal.close();
+        wal.close().subscribe(none -> {}, error -> {}, ended::countDown);
         ended.await();
         synchronized (outcomes) {
             if (outcomes.size() != 2 * works) {

@@ -8,36 +8,21 @@ import java.io.IOException;
 import java.util.List;
 
 /** Entries and HardState of one group, durable together. */
-final class Append extends Work {
-    private final GroupLog group;
-    private final HardState hardState;
-    private final List<Entry> entries;
-    private int positioned;
-    private boolean changed;
-
-    Append(GroupLog group, HardState hardState, List<Entry> entries) {
-        super(group.waiting());
-        this.group = group;
-        this.hardState = hardState;
-        this.entries = entries;
-    }
+record Append(GroupLog group, HardState hardState, List<Entry> entries) implements Work.Write {
 
     @Override
-    Durability write(WalWriter writer) throws IOException {
-        changed = group.changes(hardState);
-        boolean mustSync = (!entries.isEmpty() && writer.syncsEntries()) || (changed && group.mustSync(hardState));
-        check(writer);
+    public void to(WalWriter writer) throws IOException {
+        boolean changed = group.changes(hardState);
         // Before the entries: a log that ends in between then has a term that is too high, never one that is too low.
         if (changed) {
             writer.hardState(group, beforeEntries());
         }
         if (!entries.isEmpty()) {
-            positioned = writer.entries(group, entries);
+            writer.entries(group, entries);
         }
         if (changed && commitsEntries()) {
             writer.hardState(group, hardState);
         }
-        return mustSync ? Durability.SYNCED : Durability.WRITTEN;
     }
 
     /** Its commit index does not speak of these entries yet: others may stand in their place, which were never committed. */
@@ -52,20 +37,7 @@ final class Append extends Work {
     }
 
     @Override
-    void publish(WalWriter writer) {
-        if (changed) {
-            group.view().hardState(hardState);
-        }
-        if (!entries.isEmpty()) {
-            group.view().append(entries, writer.positions(), positioned);
-            writer.measureCache(group);
-        }
-    }
-
-    private void check(WalWriter writer) {
-        if (!entries.isEmpty()) {
-            group.check(entries);
-        }
+    public void check(WalWriter writer) {
         group.check(hardState, entries);
         boolean mayUseSpare = true;
         int largest = 0;
@@ -73,9 +45,7 @@ final class Append extends Work {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             int size = entry.getSerializedSize();
-            if (!writer.holds(size)) {
-                throw writer.tooLarge("entry " + entry.getIndex() + " of group " + group.groupId(), size);
-            }
+            writer.checkSize(entry, group);
             mayUseSpare &= entry.getType() != EntryType.ENTRY_NORMAL;
             largest = Math.max(largest, size);
             bytes += RecordLayout.sizeOf(size);
@@ -83,7 +53,7 @@ final class Append extends Work {
         if (group.number() == 0) {
             writer.check(group, SnapshotMetadata.getDefaultInstance());
         }
-        if (changed || !entries.isEmpty()) {
+        if (!entries.isEmpty() || group.changes(hardState)) {
             writer.checkRoom(bytes, largest, mayUseSpare);
         }
     }

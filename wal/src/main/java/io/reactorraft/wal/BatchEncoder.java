@@ -3,8 +3,6 @@ package io.reactorraft.wal;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import java.io.IOException;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -20,8 +18,6 @@ final class BatchEncoder {
 
     /** A document is closed when it has grown to this, unless one record alone is larger. */
     private static final int DOCUMENT_BYTES = 1 << 20;
-
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final int limit;
     private final RecordChecksum checksum;
@@ -95,10 +91,9 @@ final class BatchEncoder {
             return;
         }
         document[last + RecordLayout.FLAGS] |= flag;
-        int length = size - last - RecordLayout.LENGTH;
         checksum.begin(document[last + RecordLayout.TYPE]);
-        checksum.update(document, last + RecordLayout.LENGTH, length);
-        INT.set(document, last + RecordLayout.CRC, checksum.value());
+        checksum.update(view.clear(), last + RecordLayout.LENGTH, size - last - RecordLayout.LENGTH);
+        view.putInt(last + RecordLayout.CRC, checksum.value());
     }
 
     private void reserve(int end) {

@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
  */
 public final class ChronicleLogStore implements LogStore {
     private final WalConfig config;
-    private final LogDisk disk;
+    private final Disk disk;
     private volatile RaftMetrics metrics = RaftMetrics.NONE;
     private volatile @Nullable OpenLog log;
     private boolean closed;
@@ -42,14 +42,10 @@ public final class ChronicleLogStore implements LogStore {
 
     /** A store with sizes of one's own; inert until opened. */
     public ChronicleLogStore(WalConfig config) {
-        this(config, LogDisk.REAL);
+        this(config, Disk.REAL);
     }
 
-    ChronicleLogStore(WalConfig config, Syncer syncer) {
-        this(config, new LogDisk(syncer, Preallocation.DISK));
-    }
-
-    ChronicleLogStore(WalConfig config, LogDisk disk) {
+    ChronicleLogStore(WalConfig config, Disk disk) {
         this.config = config;
         this.disk = disk;
     }
@@ -73,12 +69,8 @@ public final class ChronicleLogStore implements LogStore {
         if (current == null) {
             current = new OpenLog(owner, directory, config, disk, metrics);
             log = current;
-            current.start();
-        } else if (!current.isFor(owner, directory)) {
-            return Mono.error(new IllegalStateException("this store is open for another node in " + current.directory()
-                    + "; make another for " + directory));
         }
-        return current.opened();
+        return current.opened(owner, directory);
     }
 
     @Override
@@ -107,12 +99,12 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public boolean isFull() {
-        return log().full() != null;
+        return full() != null;
     }
 
     @Override
     public String whyFull() {
-        String why = log().full();
+        String why = full();
         return why == null || SystemErrors.isLackOfRoom(why) ? "" : why;
     }
 
@@ -140,7 +132,7 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public Mono<Void> compact(String groupId, long upTo) {
-        return submit(groupId, group -> new Compact(group, upTo));
+        return submit(groupId, group -> writer -> writer.compact(group, upTo));
     }
 
     @Override
@@ -161,13 +153,21 @@ public final class ChronicleLogStore implements LogStore {
 
     /** See {@link WalWriter#isSettled}. */
     boolean isSettled() {
-        return log().isSettled();
+        WalWriter writer = log().thread().writer();
+        return writer != null && writer.isSettled();
     }
 
-    private Mono<Void> submit(String groupId, Function<GroupLog, Work> work) {
+    /** See {@link WalWriter#full}. */
+    private @Nullable String full() {
+        WalWriter writer = log().thread().writer();
+        return writer == null ? null : writer.full();
+    }
+
+    private Mono<Void> submit(String groupId, Function<GroupLog, Work.Write> write) {
         return Mono.defer(() -> {
                     OpenLog current = log();
-                    return current.thread().submit(work.apply(current.groups().get(groupId)));
+                    GroupLog group = current.groups().get(groupId);
+                    return current.thread().submit(new Work(group.waiting(), write.apply(group)));
                 })
                 .cache();
     }

@@ -35,12 +35,10 @@ final class DirectoryLock implements AutoCloseable {
 
     private final Path directory;
     private final FileChannel channel;
-    private final FileLock lock;
 
-    private DirectoryLock(Path directory, FileChannel channel, FileLock lock) {
+    private DirectoryLock(Path directory, FileChannel channel) {
         this.directory = directory;
         this.channel = channel;
-        this.lock = lock;
     }
 
     /** Takes the directory, which exists, or refuses. */
@@ -104,7 +102,7 @@ final class DirectoryLock implements AutoCloseable {
             channel.close();
             throw inUse(directory, file);
         }
-        return new DirectoryLock(directory, channel, lock);
+        return new DirectoryLock(directory, channel);
     }
 
     /** Writes down, for people, who has the directory now: once it is opened, as a refusal changes nothing. */
@@ -126,8 +124,7 @@ final class DirectoryLock implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            lock.release();
-            channel.close();
+            channel.close(); // which gives up the lock
         } finally {
             System.clearProperty(IN_USE + directory);
         }

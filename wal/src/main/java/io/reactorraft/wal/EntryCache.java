@@ -1,6 +1,7 @@
 package io.reactorraft.wal;
 
 import io.reactorraft.proto.Entry;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,9 @@ final class EntryCache {
     /** Adds the entry after the last one; any other empties the cache first. */
     void append(Entry entry) {
         if (entry.getIndex() != next) {
-            clear(entry.getIndex());
+            truncate(0);
+            first = entry.getIndex();
+            next = first;
         }
         if (next - first == ring.length) {
             grow();
@@ -35,7 +38,7 @@ final class EntryCache {
         next++;
         bytes += cost(entry);
         while (bytes > limitBytes) {
-            evictFirst();
+            drop(first++);
         }
     }
 
@@ -62,44 +65,21 @@ final class EntryCache {
 
     /** Entries after this index are gone. */
     void truncate(long after) {
-        if (after < first - 1 || after >= next) {
-            clear(after + 1);
-            return;
-        }
-        while (next > after + 1) {
-            next--;
-            bytes -= cost(take(next));
+        while (next > first && next > after + 1) {
+            drop(--next);
         }
     }
 
     /** Entries up to {@code upTo} are gone. */
     void compact(long upTo) {
         while (first < next && first <= upTo) {
-            evictFirst();
+            drop(first++);
         }
     }
 
-    /** Becomes empty; the next entry is expected at {@code index}. */
-    void clear(long index) {
-        while (first < next) {
-            evictFirst();
-        }
-        first = index;
-        next = index;
-    }
-
-    private void evictFirst() {
-        bytes -= cost(take(first));
-        first++;
-    }
-
-    private Entry take(long index) {
-        Entry entry = ring[slot(index)];
-        if (entry == null) {
-            throw new AssertionError("no entry " + index + " in [" + first + ", " + next + ")");
-        }
+    private void drop(long index) {
+        bytes -= cost(Objects.requireNonNull(ring[slot(index)]));
         ring[slot(index)] = null;
-        return entry;
     }
 
     private void grow() {

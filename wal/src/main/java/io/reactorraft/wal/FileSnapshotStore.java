@@ -9,10 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -31,7 +29,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
-import reactor.util.retry.Retry;
 
 /**
  * Snapshots in files, {@code DATA_DIR/snapshots}, in the format that {@code reactor-raft/docs/log-format.md} describes.
@@ -48,9 +45,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     private static final Duration AGAIN = Duration.ofMillis(100);
 
     private final SnapshotConfig config;
-    private final Syncer syncer;
-    private final SnapshotRoom room;
-    private final SecureRandom random = new SecureRandom();
+    private final Disk disk;
     private final Set<AutoCloseable> streams = ConcurrentHashMap.newKeySet();
     private final AtomicInteger taken = new AtomicInteger();
     private @Nullable Opened opened;
@@ -63,8 +58,12 @@ public final class FileSnapshotStore implements SnapshotStore {
      * @param done once the directory is read
      * @param end closes all files, then ends the thread after its last task
      */
-    private record Opened(
-            Path root, LogStore.Owner owner, SnapshotShelf shelf, Scheduler thread, Mono<Void> done, Mono<Void> end) {}
+    private record Opened(Path root, SnapshotShelf shelf, Scheduler thread, Mono<Void> done, Mono<Void> end) {}
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws IOException;
+    }
 
     /** A store with {@link SnapshotConfig#defaults}, as {@link java.util.ServiceLoader} makes it; inert until opened. */
     public FileSnapshotStore() {
@@ -73,17 +72,12 @@ public final class FileSnapshotStore implements SnapshotStore {
 
     /** A store with limits of one's own; inert until opened. */
     public FileSnapshotStore(SnapshotConfig config) {
-        this(config, Syncer.DISK);
+        this(config, Disk.REAL);
     }
 
-    FileSnapshotStore(SnapshotConfig config, Syncer syncer) {
-        this(config, syncer, SnapshotRoom.Disk.REAL);
-    }
-
-    FileSnapshotStore(SnapshotConfig config, Syncer syncer, SnapshotRoom.Disk disk) {
+    FileSnapshotStore(SnapshotConfig config, Disk disk) {
         this.config = config;
-        this.syncer = syncer;
-        this.room = new SnapshotRoom(config.reserveBytes(), disk);
+        this.disk = disk;
     }
 
     @Override
@@ -102,77 +96,63 @@ public final class FileSnapshotStore implements SnapshotStore {
                     : Mono.error(new IllegalStateException(
                             "this store is open in " + current.root + "; make another for " + directory));
         }
-        SnapshotShelf shelf = new SnapshotShelf(directory, owner, log, config.chunkBytes());
+        SnapshotShelf shelf = new SnapshotShelf(directory, owner, log, config, disk);
         String name = "raft-snapshots-" + owner.nodeId();
-        StoreThread executor = new StoreThread(name);
+        StoreThread executor = new StoreThread(name, this::closeStreams);
         Scheduler thread = Schedulers.fromExecutorService(executor, name);
-        Mono<Void> done = Mono.<Void>fromCallable(() -> {
-                    shelf.open();
-                    return null;
-                })
-                .subscribeOn(thread)
+        Mono<Void> done = step(thread, shelf::open)
                 .onErrorMap(FileSystemException.class, failed -> unreadable(directory, failed))
                 .cache();
-        Mono<Void> end = Mono.fromCallable(this::closeStreams)
-                .subscribeOn(thread)
-                .then(executor.end())
+        Mono<Void> end = executor.end()
                 .timeout(config.maxWait())
                 .doOnTerminate(shelf::close)
                 .cache(); // goes on where nobody waits for it any more
-        opened = new Opened(directory, owner, shelf, thread, done, end);
+        opened = new Opened(directory, shelf, thread, done, end);
         return done;
     }
 
     @Override
     public Mono<SnapshotMetadata> latest(String groupId) {
-        return onceOpen(store -> run(store, () -> store.shelf.latest(groupId))
+        return onceOpen(store -> run(store.thread, () -> store.shelf.latest(groupId))
                         .onErrorMap(FileSystemException.class, failed -> unreadable(store.root, failed)))
                 .singleOrEmpty();
     }
 
     @Override
     public Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
-        return onceOpen(store -> Mono.usingWhen(
-                        Mono.just(new AtomicReference<@Nullable SnapshotWriter>()),
-                        begun -> inTurn(store, () -> begin(store, metadata, begun))
-                                .flatMap(writer -> write(store, writer, content)),
-                        begun -> Mono.empty(),
-                        (begun, error) -> cleanUp(store, () -> discard(store, begun.get())),
-                        begun -> cleanUp(store, () -> discard(store, begun.get()))))
+        return onceOpen(store -> stream(
+                        store,
+                        () -> store.shelf.begin(metadata, streams.isEmpty()),
+                        writer -> write(store, writer, content),
+                        writer -> () -> store.shelf.discard(writer)))
                 .singleOrEmpty();
     }
 
     @Override
     public Mono<Long> marked(SnapshotMetadata snapshot) {
-        return onceOpen(store -> run(store, () -> store.shelf.keepTwo(snapshot)))
+        return onceOpen(store -> run(store.thread, () -> store.shelf.keepTwo(snapshot)))
                 .singleOrEmpty();
     }
 
     @Override
     public Mono<Void> discard(SnapshotMetadata snapshot) {
-        return onceOpen(store -> this.<Void>run(store, () -> {
-                    store.shelf.discard(snapshot);
-                    return null;
-                }))
-                .singleOrEmpty();
+        return onceOpen(store -> step(store.thread, () -> store.shelf.discard(snapshot)))
+                .then();
     }
 
     @Override
     public Flux<ByteBuffer> load(SnapshotMetadata snapshot) {
-        return onceOpen(store -> Flux.usingWhen(
-                Mono.just(new AtomicReference<@Nullable SnapshotReader>()),
-                begun -> inTurn(store, () -> read(store, snapshot, begun))
-                        .flatMapMany(reader -> run(store, () -> chunk(reader))
+        return onceOpen(store -> stream(
+                        store,
+                        () -> new SnapshotReader(store.shelf.file(snapshot), config.chunkBytes()),
+                        reader -> run(store.thread, () -> chunk(reader))
                                 .repeat(() -> !reader.ended())
-                                .concatMapIterable(buffers -> buffers, 1)),
-                begun -> Mono.empty(),
-                (begun, error) -> cleanUp(store, () -> {
-                    if (error instanceof SnapshotDamagedException || error instanceof NoSuchFileException) {
-                        store.shelf.markDamaged(snapshot);
-                    }
-                    return end(begun.get());
-                }),
-                begun -> cleanUp(store, () -> end(begun.get()))));
+                                .concatMapIterable(buffers -> buffers, 1),
+                        reader -> reader::close)
+                .onErrorResume(
+                        error -> error instanceof SnapshotDamagedException || error instanceof NoSuchFileException,
+                        damage -> cleanUp(store, () -> store.shelf.markDamaged(snapshot))
+                                .then(Mono.error(damage))));
     }
 
     @Override
@@ -186,11 +166,10 @@ public final class FileSnapshotStore implements SnapshotStore {
         return store == null ? Mono.empty() : store.end;
     }
 
-    private @Nullable Void closeStreams() throws Exception {
+    private void closeStreams() throws Exception {
         for (AutoCloseable stream : streams) {
             stream.close();
         }
-        return null;
     }
 
     private Mono<SnapshotMetadata> write(Opened store, SnapshotWriter writer, Flux<ByteBuffer> content) {
@@ -206,58 +185,13 @@ public final class FileSnapshotStore implements SnapshotStore {
                     Duration rest = writer.rest();
                     return rest.isZero() ? Mono.empty() : Mono.delay(rest).publishOn(store.thread);
                 })
-                .then(run(store, () -> {
+                .then(run(store.thread, () -> {
                     checkOpen();
                     SnapshotMetadata whole = writer.finish();
                     store.shelf.add(whole);
                     streams.remove(writer);
                     return whole;
                 }));
-    }
-
-    private SnapshotWriter begin(
-            Opened store, SnapshotMetadata metadata, AtomicReference<@Nullable SnapshotWriter> begun)
-            throws IOException {
-        String id = HexFormat.of().toHexDigits(random.nextLong());
-        SnapshotMetadata named = metadata.toBuilder().setSnapshotId(id).build();
-        SnapshotShelf shelf = store.shelf;
-        shelf.ensureDirectory();
-        long expected = metadata.getSizeBytes() > 0 // another member has told it
-                ? metadata.getSizeBytes()
-                : shelf.expectedBytes(metadata.getGroupId());
-        long missing = room.missing(shelf.directory(), expected, shelf.isLogFull());
-        if (missing > 0 && streams.isEmpty()) { // one that is being read gives no room back
-            shelf.giveUpOlder(metadata.getGroupId(), missing);
-        }
-        room.check(shelf.directory(), expected, shelf.isLogFull());
-        SnapshotWriter writer = new SnapshotWriter(
-                shelf.directory(),
-                store.owner,
-                named,
-                () -> room.check(shelf.directory(), 0, shelf.isLogFull()),
-                syncer,
-                config.chunkBytes());
-        streams.add(writer);
-        begun.set(writer);
-        return writer;
-    }
-
-    private boolean discard(Opened store, @Nullable SnapshotWriter writer) throws IOException {
-        if (writer == null) {
-            return false; // it never began
-        }
-        store.shelf.forget(writer.metadata());
-        writer.discard();
-        return streams.remove(writer);
-    }
-
-    private SnapshotReader read(
-            Opened store, SnapshotMetadata snapshot, AtomicReference<@Nullable SnapshotReader> begun)
-            throws IOException {
-        SnapshotReader reader = new SnapshotReader(store.shelf.file(snapshot), config.chunkBytes());
-        streams.add(reader);
-        begun.set(reader);
-        return reader;
     }
 
     /** The next buffers, a chunk of them: a step for each would cost more than reading it, where they are small. */
@@ -267,7 +201,8 @@ public final class FileSnapshotStore implements SnapshotStore {
         for (long until = reader.offset() + config.chunkBytes(); reader.offset() < until; ) {
             ByteBuffer buffer = reader.next();
             if (buffer == null) {
-                end(reader);
+                reader.close();
+                streams.remove(reader);
                 break;
             }
             buffers.add(buffer);
@@ -275,19 +210,51 @@ public final class FileSnapshotStore implements SnapshotStore {
         return buffers;
     }
 
-    private boolean end(@Nullable SnapshotReader reader) throws IOException {
-        if (reader == null) {
-            return false; // it never began
-        }
-        reader.close();
-        return streams.remove(reader);
+    /**
+     * Opens a file as soon as fewer are open than may be at a time: no group's snapshot may fail because of those of others.
+     *
+     * @param abort what is to be done with the file after an error or a cancel
+     */
+    private <S extends AutoCloseable, T> Flux<T> stream(
+            Opened store, Callable<S> open, Function<S, Publisher<T>> use, Function<S, Step> abort) {
+        AtomicReference<@Nullable S> begun = new AtomicReference<>();
+        Mono<S> inTurn = run(store.thread, () -> {
+                    checkOpen();
+                    if (streams.size() < config.maxStreams()) {
+                        S file = open.call();
+                        streams.add(file);
+                        begun.set(file);
+                    }
+                    return begun.get();
+                })
+                .repeatWhenEmpty(again -> again.concatMap(attempt -> Mono.delay(AGAIN)));
+        Mono<Void> aborted = cleanUp(store, () -> {
+            S file = begun.get();
+            if (file != null) {
+                streams.remove(file);
+                abort.apply(file).run();
+            }
+        });
+        return Flux.usingWhen(
+                Mono.just(begun),
+                any -> inTurn.flatMapMany(use),
+                any -> Mono.empty(),
+                (any, error) -> aborted,
+                any -> aborted);
     }
 
-    /** Closes a stream and removes what is left of it. Where that fails, the error that ended the stream is still the one to be told. */
-    private Mono<?> cleanUp(Opened store, Callable<@Nullable Boolean> work) {
-        return run(store, work).onErrorResume(failed -> {
+    /** Where this fails, the error that ended the stream is still the one to be told. */
+    private static Mono<Void> cleanUp(Opened store, Step work) {
+        return step(store.thread, work).onErrorResume(failed -> {
             log.warn("what is left of a snapshot in {} goes at the next start: {}", store.root, failed.toString());
             return Mono.empty();
+        });
+    }
+
+    private static Mono<Void> step(Scheduler thread, Step work) {
+        return run(thread, () -> {
+            work.run();
+            return null;
         });
     }
 
@@ -295,8 +262,8 @@ public final class FileSnapshotStore implements SnapshotStore {
      * Does the work on the store's thread, in the order of the subscriptions. A cancel does not stop it: it would interrupt the
      * thread, which closes the file that is being read or written.
      */
-    private <T> Mono<T> run(Opened store, Callable<@Nullable T> work) {
-        return Mono.<T>create(sink -> store.thread.schedule(() -> {
+    private static <T> Mono<T> run(Scheduler thread, Callable<@Nullable T> work) {
+        return Mono.<T>create(sink -> thread.schedule(() -> {
                     try {
                         sink.success(work.call());
                     } catch (Exception | Error failed) {
@@ -304,18 +271,6 @@ public final class FileSnapshotStore implements SnapshotStore {
                     }
                 }))
                 .onErrorMap(RejectedExecutionException.class, ended -> closedException());
-    }
-
-    /** Begins a stream as soon as there are fewer than may be open at a time: no group's snapshot may fail because of those of others. */
-    private <T> Mono<T> inTurn(Opened store, Callable<T> begin) {
-        return run(store, () -> {
-                    checkOpen();
-                    if (streams.size() >= config.maxStreams()) {
-                        throw new NoPlaceException();
-                    }
-                    return begin.call();
-                })
-                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, AGAIN).filter(NoPlaceException.class::isInstance));
     }
 
     /** Does the work once the store is open. What waits takes memory, so too much of it is refused. */
@@ -363,10 +318,5 @@ public final class FileSnapshotStore implements SnapshotStore {
 
     private static IllegalStateException closedException() {
         return new IllegalStateException("the snapshot store is closed");
-    }
-
-    /** As many streams are open as may be, which passes. */
-    private static final class NoPlaceException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
     }
 }

@@ -96,9 +96,7 @@ final class FileWindow {
     }
 
     void update(RecordChecksum checksum, long offset, int length) {
-        int at = (int) (offset - start);
-        checksum.update(buffer.limit(at + length).position(at));
-        buffer.clear();
+        checksum.update(buffer, (int) (offset - start), length);
     }
 
     private void move(long offset, int length) throws IOException {
@@ -132,6 +130,13 @@ final class FileWindow {
         ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         fill(bytes, file, offset);
         return bytes.hasRemaining() ? null : bytes.clear();
+    }
+
+    /** Writes what remains of a buffer whose first byte belongs at {@code offset}. */
+    static void write(ByteBuffer bytes, FileChannel file, long offset) throws IOException {
+        while (bytes.hasRemaining()) {
+            file.write(bytes, offset + bytes.position());
+        }
     }
 
     private static void fill(ByteBuffer empty, FileChannel file, long offset) throws IOException {

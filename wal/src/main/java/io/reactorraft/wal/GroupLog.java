@@ -56,10 +56,6 @@ final class GroupLog {
         this.number = number;
     }
 
-    HardState hardState() {
-        return hardState;
-    }
-
     long last() {
         return terms.last();
     }
@@ -101,9 +97,9 @@ final class GroupLog {
                 || hardState.getCommit() < configuration;
     }
 
-    /** Refuses what would make a log with holes. */
-    void check(List<Entry> entries) {
-        long first = entries.get(0).getIndex();
+    /** Refuses what would make a log with holes, or claim that entries are committed which it does not hold. */
+    void check(HardState next, List<Entry> entries) {
+        long first = entries.isEmpty() ? terms.last() + 1 : entries.get(0).getIndex();
         if (first > terms.last() + 1 || first <= terms.base()) {
             throw new IllegalArgumentException("group " + groupId + ": entries from " + first
                     + " do not connect to the log [" + (terms.base() + 1) + ", " + terms.last() + "]");
@@ -116,13 +112,7 @@ final class GroupLog {
                         "group " + groupId + ": entry " + entry.getIndex() + " stands where " + expected + " belongs");
             }
         }
-    }
-
-    /** Refuses what would claim that entries are committed which the log does not hold. */
-    void check(HardState next, List<Entry> entries) {
-        long end = entries.isEmpty()
-                ? terms.last()
-                : entries.get(entries.size() - 1).getIndex();
+        long end = first + entries.size() - 1;
         if (next.getCommit() > end) {
             throw new IllegalArgumentException("group " + groupId + ": a commit index of " + next.getCommit()
                     + " runs ahead of the log, which ends at " + end);
@@ -164,11 +154,10 @@ final class GroupLog {
         }
     }
 
-    /** The compaction point follows that of what is on disk. */
-    void compact(long base) {
-        if (base > terms.base()) {
-            terms.compact(base);
-        }
+    /** Segments before {@code cycle} are gone. All that was written is shown. */
+    void compact(int cycle) {
+        view.compact(cycle);
+        terms.compact(view.firstIndex() - 1);
     }
 
     /** Takes on what the head of a segment says of a group that was not known before. */
@@ -187,7 +176,6 @@ final class GroupLog {
 
     /** Takes on HardState and mark as the head of a segment repeats them. */
     void continueFrom(GroupStart start) {
-        number = start.getNumber();
         hardState = start.getHardState();
         mark = start.getSnapshotMark();
     }
@@ -220,7 +208,7 @@ final class GroupLog {
             terms.truncate(index - 1);
         }
         terms.append(term);
-        view.replay(index, term, position);
+        view.add(index, term, position);
         return true;
     }
 
@@ -258,6 +246,7 @@ final class GroupLog {
             hardState = hardState.toBuilder().setCommit(terms.last()).build();
         }
         configuration = terms.last(); // or before: what was read back may be of any type
-        view.recovered(hardState, mark);
+        view.hardState(hardState);
+        view.mark(mark, false);
     }
 }

@@ -71,25 +71,16 @@ final class GroupView implements LogView {
         hardState = durable;
     }
 
-    /**
-     * Entries became durable, and with them whatever they replace is gone.
-     *
-     * @param positions where each lies, as {@link EntryIndex#position}, from {@code at} on
-     */
-    synchronized void append(List<Entry> entries, long[] positions, int at) {
-        for (int i = 0; i < entries.size(); i++) {
-            Entry entry = entries.get(i);
-            add(entry.getIndex(), entry.getTerm(), positions[at + i]);
+    /** Entries of the document at that {@link EntryIndex#position} became durable, and whatever they replace is gone. */
+    synchronized void append(List<Entry> entries, long position) {
+        for (Entry entry : entries) {
+            add(entry.getIndex(), entry.getTerm(), position);
             cache.append(entry);
         }
     }
 
-    /** An entry is read back, and stays on disk alone. Before {@link #recovered}: nobody else looks, so nothing is locked. */
-    void replay(long entryIndex, long term, long position) {
-        add(entryIndex, term, position);
-    }
-
-    private void add(long entryIndex, long term, long position) {
+    /** Takes note of an entry on disk. Recovery calls it without the lock, as nobody else looks yet. */
+    void add(long entryIndex, long term, long position) {
         if (entryIndex <= terms.last()) {
             truncate(entryIndex - 1);
         }
@@ -112,17 +103,11 @@ final class GroupView implements LogView {
         }
     }
 
-    /** What recovery ends with. */
-    synchronized void recovered(HardState durable, SnapshotMetadata newest) {
-        hardState = durable;
-        mark = newest;
-    }
-
     /** The log is empty after {@code base}. */
     synchronized void reset(long base, long term) {
         terms.reset(base, term);
         index.truncate(0);
-        cache.clear(base + 1);
+        cache.truncate(0);
     }
 
     /** Segments before {@code cycle} are gone. */

@@ -73,7 +73,7 @@ final class Groups {
             return false;
         }
         GroupLog group = get(start.getGroupId());
-        numbered.add(group);
+        number(group);
         group.start(start);
         return true;
     }

@@ -6,7 +6,6 @@ import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -26,7 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LogOpening {
     private static final Logger log = LoggerFactory.getLogger(LogOpening.class);
-    private static final int REWRITE_BYTES = 1 << 20;
     private static final int DATA_ID_BYTES = 16;
 
     private final Path root;
@@ -82,7 +80,7 @@ final class LogOpening {
     }
 
     /** What the writer is put together from; {@code reader} is told which files there are, and prepares new ones. */
-    record Wiring(WalConfig config, Groups groups, SyncTimer timer, LogDisk disk, LogReader reader) {}
+    record Wiring(WalConfig config, Groups groups, SyncTimer timer, Disk disk, LogReader reader) {}
 
     private WalWriter begin(LogDirectory directory, Recovery.Result found, Wiring wiring) throws IOException {
         if (found.tear() != null) {
@@ -117,7 +115,7 @@ final class LogOpening {
             directory.tidy(cycle);
             return writer;
         } catch (IOException | RuntimeException | Error failed) {
-            writer.abandon();
+            writer.abandon(failed);
             throw failed;
         }
     }
@@ -146,10 +144,7 @@ final class LogOpening {
                 mended.offset(),
                 mended.bytes().capacity());
         try (FileChannel channel = FileChannel.open(repair.segment(), StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = mended.bytes().duplicate();
-            while (bytes.hasRemaining()) {
-                channel.write(bytes, mended.offset() + bytes.position());
-            }
+            FileWindow.write(mended.bytes().duplicate(), channel, mended.offset());
         }
     }
 
@@ -171,16 +166,14 @@ final class LogOpening {
     }
 
     private static void rewrite(FileChannel channel, long bytes) throws IOException {
-        ByteBuffer buffer = ByteBuffer.allocateDirect(REWRITE_BYTES);
-        for (long at = 0; at < bytes; ) {
-            buffer.clear().limit((int) Math.min(REWRITE_BYTES, bytes - at));
-            if (channel.read(buffer, at) < 0) {
+        FileWindow window = new FileWindow();
+        window.attach(channel);
+        for (long at = 0; at < bytes; at += FileWindow.STEP) {
+            int length = (int) Math.min(FileWindow.STEP, bytes - at);
+            if (!window.has(at, length)) {
                 throw new IOException("the last segment became shorter while it was read back");
             }
-            buffer.flip();
-            while (buffer.hasRemaining()) {
-                at += channel.write(buffer, at);
-            }
+            FileWindow.write(window.slice(at, length), channel, at);
         }
     }
 

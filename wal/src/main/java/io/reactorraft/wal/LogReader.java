@@ -23,15 +23,17 @@ final class LogReader implements Executor {
     private final EntryReader entries = new EntryReader(segments);
     private final AtomicInteger waiting = new AtomicInteger();
     private final StoreThread thread;
-    private final Runnable terminated;
 
-    /** {@code terminated} runs once, when the last read after {@link #shutdown} is done. */
-    LogReader(String name, int maxQueued, Runnable terminated) {
+    /** It closes {@code last} when it ends. */
+    LogReader(String name, int maxQueued, AutoCloseable last) {
         this.name = name;
         this.maxQueued = maxQueued;
-        this.thread = new StoreThread(name);
+        this.thread = new StoreThread(name, () -> {
+            try (last) {
+                entries.close();
+            }
+        });
         thread.allowCoreThreadTimeOut(false); // a loop would have to start it again
-        this.terminated = terminated;
     }
 
     /** What the checksums of the log begin with; on the log's thread, before the first read. */
@@ -85,11 +87,8 @@ final class LogReader implements Executor {
         thread.execute(task);
     }
 
-    /** Does what waits, then ends. Idempotent. */
-    synchronized void shutdown() {
-        if (!thread.isShutdown()) {
-            execute(entries::close);
-            thread.end().doOnTerminate(terminated).subscribe();
-        }
+    /** See {@link StoreThread#end}. */
+    Mono<Void> end() {
+        return thread.end();
     }
 }

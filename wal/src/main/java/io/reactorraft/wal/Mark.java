@@ -4,29 +4,17 @@ import io.reactorraft.proto.SnapshotMetadata;
 import java.io.IOException;
 
 /** The mark of a snapshot whose bytes are durable: from here on it stands in for the entries it covers (§7). */
-final class Mark extends Work {
-    private final GroupLog group;
-    private final SnapshotMetadata snapshot;
-    private boolean logBegins;
-
-    Mark(GroupLog group, SnapshotMetadata snapshot) {
-        super(group.waiting());
-        this.group = group;
-        this.snapshot = snapshot;
-    }
+record Mark(GroupLog group, SnapshotMetadata snapshot) implements Work.Write {
 
     @Override
-    Durability write(WalWriter writer) throws IOException {
+    public void check(WalWriter writer) {
         group.check(snapshot);
         writer.check(group, snapshot);
         writer.checkRoom(RecordLayout.sizeOf(snapshot.getSerializedSize()), snapshot.getSerializedSize(), true);
-        logBegins = group.lacks(snapshot);
-        writer.mark(group, snapshot, logBegins);
-        return Durability.SYNCED;
     }
 
     @Override
-    void publish(WalWriter writer) {
-        group.view().mark(snapshot, logBegins);
+    public void to(WalWriter writer) throws IOException {
+        writer.mark(group, snapshot);
     }
 }

@@ -5,10 +5,7 @@ import io.reactorraft.spi.RaftMetrics;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * A directory while a store has it: the two threads, the lock, and the order in which they come and go.
@@ -20,70 +17,49 @@ import reactor.core.publisher.Sinks;
  *   failure: the log's thread ends with its error; reading goes on until the store is closed
  * </pre>
  */
-final class OpenLog implements WalThread.Life {
-    private static final Logger log = LoggerFactory.getLogger(OpenLog.class);
-
+final class OpenLog {
     private final Path directory;
     private final LogStore.Owner owner;
     private final LogOpening.Wiring wiring;
     private final WalThread thread;
     private final LogReader reader;
-    private final Sinks.One<LogStore.Owner> opened = Sinks.unsafe().one();
-    private final Sinks.One<Void> closed = Sinks.unsafe().one();
+    private final Mono<Void> released;
+    private final Mono<LogStore.Owner> opened;
     private volatile @Nullable DirectoryLock lock;
-    private volatile @Nullable WalWriter writer; // null: the log is not open yet
     private volatile boolean closing;
-    private volatile boolean ended;
-    private volatile @Nullable Throwable failureOfOpening;
-    private volatile @Nullable Throwable failureOfClosing;
 
-    OpenLog(LogStore.Owner owner, Path directory, WalConfig config, LogDisk disk, RaftMetrics metrics) {
+    /** Begins to open the log. */
+    OpenLog(LogStore.Owner owner, Path directory, WalConfig config, Disk disk, RaftMetrics metrics) {
         this.directory = directory;
         this.owner = owner;
-        this.thread = new WalThread("raft-wal-" + owner.nodeId(), config.maxQueuedWrites(), this);
-        this.reader = new LogReader("raft-wal-read-" + owner.nodeId(), config.maxQueuedReads(), this::terminated);
+        this.thread = new WalThread("raft-wal-" + owner.nodeId(), config.maxQueuedWrites(), this::open);
+        this.reader = new LogReader("raft-wal-read-" + owner.nodeId(), config.maxQueuedReads(), this::unlock);
         this.wiring = new LogOpening.Wiring(
                 config, new Groups(config.cacheBytes()), new SyncTimer(metrics, config.slowSync()), disk, reader);
+        this.released = reader.end();
+        this.opened = thread.start()
+                .map(writer -> new LogStore.Owner(owner.clusterId(), owner.nodeId(), writer.dataId()))
+                .onErrorResume(this::failOnceReleased) // who tries again at once finds the directory free
+                .cache();
     }
 
-    void start() {
-        thread.start();
-    }
-
-    Mono<LogStore.Owner> opened() {
-        return opened.asMono();
-    }
-
-    boolean isFor(LogStore.Owner other, Path otherDirectory) {
-        return owner.equals(other) && directory.equals(otherDirectory);
-    }
-
-    Path directory() {
-        return directory;
+    /** Tells how the opening went, if that is the log which is asked for. */
+    Mono<LogStore.Owner> opened(LogStore.Owner asked, Path askedDirectory) {
+        return owner.equals(asked) && directory.equals(askedDirectory)
+                ? opened
+                : Mono.error(new IllegalStateException("this store is open for another node in " + directory
+                        + "; make another for " + askedDirectory));
     }
 
     /** What was recovered and what came since; refused before it is there and once it is given up. */
     Groups groups() {
-        if (writer == null) {
+        if (thread.writer() == null) {
             throw new IllegalStateException("the log in " + directory + " is not open yet: wait for open()");
         }
         if (closing) {
             throw new IllegalStateException("the log in " + directory + " is closed");
         }
         return wiring.groups();
-    }
-
-    /** See {@link WalWriter#full}. */
-    @Nullable
-    String full() {
-        WalWriter current = writer;
-        return current == null ? null : current.full();
-    }
-
-    /** See {@link WalWriter#isSettled}. */
-    boolean isSettled() {
-        WalWriter current = writer;
-        return current != null && current.isSettled();
     }
 
     WalThread thread() {
@@ -94,67 +70,33 @@ final class OpenLog implements WalThread.Life {
         return reader;
     }
 
-    /** Idempotent. */
+    /** Idempotent. It goes on if the subscriber leaves. */
     Mono<Void> close() {
         closing = true;
-        thread.close();
-        if (ended) {
-            reader.shutdown();
-        }
-        return closed.asMono();
+        return thread.close()
+                .onErrorResume(this::failOnceReleased)
+                .then(released)
+                .cache();
     }
 
-    @Override
-    public WalWriter open() throws IOException {
+    private WalWriter open() throws IOException {
         JvmFlags.prepare();
         LogOpening opening = new LogOpening(directory, owner);
         DirectoryLock held = opening.lock();
         lock = held;
-        WalWriter opened = opening.open(wiring);
+        WalWriter writer = opening.open(wiring);
         held.sign();
-        return opened;
+        return writer;
     }
 
-    @Override
-    public void ready(WalWriter writer) {
-        this.writer = writer;
-        opened.tryEmitValue(new LogStore.Owner(owner.clusterId(), owner.nodeId(), writer.dataId()));
+    private <T> Mono<T> failOnceReleased(Throwable failure) {
+        return released.onErrorComplete().then(Mono.error(failure));
     }
 
-    @Override
-    public void ended(@Nullable Throwable failure, boolean drained) {
-        if (failure != null && writer != null) {
-            log.error("{}: the log in {} failed, nothing more is written", owner.nodeId(), directory, failure);
-            failureOfClosing = drained ? failure : null;
-        }
-        if (failure != null && writer == null) {
-            failureOfOpening = failure;
-        }
-        ended = true;
-        if (closing || writer == null) {
-            reader.shutdown();
-        }
-    }
-
-    /** The reading thread, which is the last one, has ended. */
-    private void terminated() {
-        Throwable failure = failureOfClosing;
+    private void unlock() throws IOException {
         DirectoryLock held = lock;
-        try {
-            if (held != null) {
-                held.close();
-            }
-        } catch (IOException e) {
-            failure = failure == null ? e : failure;
-        }
-        Throwable refusal = failureOfOpening;
-        if (refusal != null) {
-            opened.tryEmitError(refusal); // who tries again at once finds the directory free
-        }
-        if (failure == null) {
-            closed.tryEmitEmpty();
-        } else {
-            closed.tryEmitError(failure);
+        if (held != null) {
+            held.close();
         }
     }
 }

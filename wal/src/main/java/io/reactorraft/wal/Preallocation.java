@@ -9,8 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Set;
-import java.util.function.LongSupplier;
 
 /**
  * Gives a segment its room on the disk before it is mapped, by writing it full of zeros.
@@ -19,44 +17,15 @@ import java.util.function.LongSupplier;
  * allocated would cost each sync an entry in the file system's journal when they are first written, and zeros that went
  * through the page cache would stay there as large folios, all of which are written again when one byte changes: so they go
  * past it, where the file system knows how.
- *
- * <p>An interface for tests, whose disks are full when they want it.
  */
-@FunctionalInterface
-interface Preallocation {
-
-    Preallocation DISK = Preallocation::fill;
-
-    /** As {@link FileStore#type} names them. */
-    Set<String> COPYING_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs");
+final class Preallocation {
 
     /** What is written in one piece: a sync of the log that comes meanwhile waits for no more than that. */
-    int CHUNK = 128 << 10;
+    private static final int CHUNK = 128 << 10;
 
-    /** Makes a file of that many bytes, in place of any that is there, and syncs it; after an error none is left. */
-    void prepare(Path file, int bytes) throws IOException;
+    private Preallocation() {}
 
-    /**
-     * Tells, at each call, how many bytes are free for files that are there already. A file system that copies on write needs new room
-     * for each byte that is written again, so a prepared segment promises nothing there. Others always answer {@link Long#MAX_VALUE}.
-     */
-    default LongSupplier freeRoom(Path directory) throws IOException {
-        FileStore store = Files.getFileStore(directory);
-        return () -> {
-            try {
-                return COPYING_ON_WRITE.contains(store.type()) ? store.getUsableSpace() : Long.MAX_VALUE;
-            } catch (IOException notTold) {
-                return Long.MAX_VALUE; // the next write tells what is wrong
-            }
-        };
-    }
-
-    /** The file that is to become {@code segment}. */
-    static Path file(Path segment) {
-        return SegmentName.with(SegmentName.PREPARED, segment);
-    }
-
-    private static void fill(Path file, int bytes) throws IOException {
+    static void fill(Path file, int bytes) throws IOException {
         Files.deleteIfExists(file); // begun before, and cut off
         FileStore disk = Files.getFileStore(LogDirectory.parent(file));
         long free = disk.getUsableSpace();

@@ -26,19 +26,22 @@ final class RecordChecksum {
         ByteBuffer.wrap(seed).order(ByteOrder.LITTLE_ENDIAN).putLong(other);
     }
 
-    void begin(byte type) {
+    /** Begins the checksum of a record of that type. */
+    RecordChecksum begin(byte type) {
+        return begin(type != RecordType.SEGMENT_START.code());
+    }
+
+    RecordChecksum begin(boolean seeded) {
         crc.reset();
-        if (type != RecordType.SEGMENT_START.code()) {
-            crc.update(seed);
-        }
+        crc.update(seed, 0, seeded ? seed.length : 0);
+        return this;
     }
 
-    void update(ByteBuffer bytes) {
-        crc.update(bytes);
-    }
-
-    void update(byte[] bytes, int offset, int length) {
-        crc.update(bytes, offset, length);
+    /** Clears the buffer's position and limit. */
+    RecordChecksum update(ByteBuffer bytes, int from, int length) {
+        crc.update(bytes.limit(from + length).position(from));
+        bytes.clear();
+        return this;
     }
 
     int value() {

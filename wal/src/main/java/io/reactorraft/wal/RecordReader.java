@@ -50,18 +50,20 @@ final class RecordReader {
     /** Begins at the document of a file that stands there. */
     void start(FileChannel channel, long document) throws IOException {
         window.attach(channel);
-        nextOffset = document;
-        documentEnd = document;
-        closed = 0;
-        wholeUpTo = 0;
-        endsClean = false;
+        goTo(document);
     }
 
     /** Begins at the first record of a document of that length in memory. */
     void start(ByteBuffer document, int bytes) {
         window.show(document, bytes);
-        nextOffset = 0;
+        goTo(0);
         documentEnd = bytes;
+    }
+
+    private void goTo(long document) {
+        nextOffset = document;
+        documentEnd = document;
+        closed = document;
         endsClean = false;
     }
 
@@ -76,10 +78,7 @@ final class RecordReader {
         RepairNote.Mended mended = new RepairNote(seed).mend(channel, wholeUpTo, lastRecord);
         if (mended != null) {
             window.mend(mended);
-            closed = wholeUpTo;
-            nextOffset = wholeUpTo;
-            documentEnd = wholeUpTo;
-            endsClean = false;
+            goTo(wholeUpTo);
         }
         return mended;
     }
@@ -225,11 +224,9 @@ final class RecordReader {
         }
         documentStart = at;
         nextOffset = at + SegmentWriter.HEADER;
+        documentEnd = nextOffset + (header & LENGTH_MASK);
         if ((header & METADATA) != 0) {
-            nextOffset += header & LENGTH_MASK;
-            documentEnd = nextOffset;
-        } else {
-            documentEnd = nextOffset + (header & LENGTH_MASK);
+            nextOffset = documentEnd;
         }
         return true;
     }
@@ -269,19 +266,14 @@ final class RecordReader {
 
     /** Piece by piece: a length that is damaged must not fill the memory. */
     private boolean matches(int expected, long at, byte code, int size) throws IOException {
-        int first = Math.min(size, FileWindow.STEP);
-        if (!window.has(at, first)) {
-            return false;
-        }
         checksum.begin(code);
-        window.update(checksum, at + RecordLayout.LENGTH, first - RecordLayout.LENGTH);
-        for (int done = first; done < size; ) {
+        for (int done = 0; done < size; done += FileWindow.STEP) {
             int piece = Math.min(size - done, FileWindow.STEP);
+            int unchecked = done == 0 ? RecordLayout.LENGTH : 0; // the checksum itself
             if (!window.has(at + done, piece)) {
                 return false;
             }
-            window.update(checksum, at + done, piece);
-            done += piece;
+            window.update(checksum, at + done + unchecked, piece - unchecked);
         }
         return checksum.value() == expected;
     }

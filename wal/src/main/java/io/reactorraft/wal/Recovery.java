@@ -15,7 +15,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +43,10 @@ final class Recovery {
     private final List<Segment> live = new ArrayList<>();
     private final List<Segment> obsolete = new ArrayList<>();
     private @Nullable SegmentHead owner;
-    private final List<Segment> halfMade = new ArrayList<>();
+
+    /** Files without a head, each with the refusal that says where it breaks off. */
+    private final Map<Segment, StartRefusedException> halfMade = new LinkedHashMap<>();
+
     private @Nullable String tear;
     private @Nullable Repair repair;
     private long lastRecord;
@@ -87,7 +92,11 @@ final class Recovery {
         List<SegmentHead> heads = heads(segments);
         for (int i = 0; i < heads.size(); i++) {
             boolean isLast = i + 1 == heads.size();
-            replay(heads.get(i), isLast ? Long.MAX_VALUE : heads.get(i + 1).previous());
+            try {
+                replay(heads.get(i), isLast ? Long.MAX_VALUE : heads.get(i + 1).previous());
+            } catch (IOException e) {
+                throw unreadable(heads.get(i).segment(), e);
+            }
             sayHowFar(i + 1, heads.size());
         }
         checkHalfMade();
@@ -125,7 +134,7 @@ final class Recovery {
                     checkOwner(head);
                     heads.add(head);
                 } else {
-                    halfMade.add(segment);
+                    halfMade.put(segment, damaged(segment, reader.offset(), reader.stop()));
                 }
             } catch (IOException e) {
                 throw unreadable(segment, e);
@@ -174,14 +183,6 @@ final class Recovery {
 
     /** Replays a segment as far as it counts: up to the record {@code limit}, as the head of the next segment says. */
     private void replay(SegmentHead head, long limit) throws IOException {
-        try {
-            replayUpTo(limit, head);
-        } catch (IOException e) {
-            throw unreadable(head.segment(), e);
-        }
-    }
-
-    private void replayUpTo(long limit, SegmentHead head) throws IOException {
         Segment segment = head.segment();
         if (limit == head.previous()) {
             obsolete.add(segment); // an opening that wrote nothing; the next segment took its place
@@ -214,13 +215,12 @@ final class Recovery {
             if (limit == Long.MAX_VALUE) {
                 checkTail(segment, end);
             } else if (lastRecord < limit) {
-                long stoppedAt = reader.offset();
                 String why = reader.endsClean()
                         ? "it ends with record " + lastRecord + ", and the next segment there is follows record "
                                 + limit + ": a segment is missing"
                         : reader.stop();
                 blameTheHeadless(segment);
-                throw damaged(segment, stoppedAt, why);
+                throw damaged(segment, reader.offset(), why);
             }
         }
         lastValidRecord = lastRecord;
@@ -270,21 +270,17 @@ final class Recovery {
     }
 
     /** Records are missing after this segment: if a file without a head follows it, that is where they were. */
-    private void blameTheHeadless(Segment segment) throws IOException {
-        for (Segment headless : halfMade) {
+    private void blameTheHeadless(Segment segment) {
+        halfMade.forEach((headless, refusal) -> {
             if (headless.cycle() > segment.cycle()) {
-                try (FileChannel channel = open(headless)) {
-                    reader.start(channel);
-                    SegmentHead.read(headless, reader);
-                    throw damaged(headless, reader.offset(), reader.stop());
-                }
+                throw refusal;
             }
-        }
+        });
     }
 
     /** A file without a head counts for nothing, unless something in it proves that its head had been durable. */
     private void checkHalfMade() throws IOException {
-        for (Segment segment : halfMade) {
+        for (Segment segment : halfMade.keySet()) {
             try (FileChannel channel = open(segment)) {
                 reader.start(channel);
                 SegmentHead.read(segment, reader);

@@ -7,7 +7,6 @@ import java.nio.LongBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +39,7 @@ final class RepairNote {
     private static final long MASK = 0xA5A5_A5A5_A5A5_A5A5L;
     private static final byte[] ZEROS = new byte[PAGE];
 
-    private final CRC32C crc = new CRC32C();
-    private final byte[] seed;
+    private final RecordChecksum crc;
 
     /** Arrays, as the compiler then works on many words at once. */
     private final long[] parity = new long[PAGE / Long.BYTES];
@@ -49,10 +47,7 @@ final class RepairNote {
     private final long[] words = new long[PAGE / Long.BYTES];
 
     RepairNote(long seed) {
-        this.seed = ByteBuffer.allocate(Long.BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(seed)
-                .array();
+        this.crc = new RecordChecksum(seed);
     }
 
     /**
@@ -180,19 +175,12 @@ final class RepairNote {
 
     /** Of what is covered on that page. */
     private int checksum(ByteBuffer bytes, int page, int covered) {
-        crc.reset();
-        return finishChecksum(bytes, page * PAGE, Math.min(covered - page * PAGE, PAGE));
+        return crc.begin(false)
+                .update(bytes, page * PAGE, Math.min(covered - page * PAGE, PAGE))
+                .value();
     }
 
     private int seededChecksum(ByteBuffer bytes, int from, int length) {
-        crc.reset();
-        crc.update(seed);
-        return finishChecksum(bytes, from, length);
-    }
-
-    private int finishChecksum(ByteBuffer bytes, int from, int length) {
-        crc.update(bytes.limit(from + length).position(from));
-        bytes.clear();
-        return (int) crc.getValue();
+        return crc.begin(true).update(bytes, from, length).value();
     }
 }

@@ -44,6 +44,11 @@ final class SegmentName {
         return segment.resolveSibling(String.valueOf(segment.getFileName()).replace(SUFFIX, suffix));
     }
 
+    /** The file that is to become {@code segment}. */
+    static Path prepared(Path segment) {
+        return with(PREPARED, segment);
+    }
+
     /** The cycle of a file name; -1 where it is not a segment's. */
     static int cycle(String fileName) {
         return cycle(fileName, SUFFIX);

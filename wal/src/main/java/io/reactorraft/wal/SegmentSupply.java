@@ -27,7 +27,7 @@ final class SegmentSupply {
 
     private final IntFunction<Path> segments;
     private final int bytes;
-    private final Preallocation preallocation;
+    private final Disk disk;
     private final Executor background;
     private final SpareHandles handles;
     private volatile @Nullable String full;
@@ -43,16 +43,11 @@ final class SegmentSupply {
      * @param handles those that going on to a prepared segment will need
      */
     SegmentSupply(
-            IntFunction<Path> segments,
-            int current,
-            int bytes,
-            Preallocation preallocation,
-            SpareHandles handles,
-            Executor background) {
+            IntFunction<Path> segments, int current, int bytes, Disk disk, SpareHandles handles, Executor background) {
         this.segments = segments;
         this.ready = current;
         this.bytes = bytes;
-        this.preallocation = preallocation;
+        this.disk = disk;
         this.background = background;
         this.handles = handles;
     }
@@ -119,7 +114,7 @@ final class SegmentSupply {
             current.join();
         }
         for (int cycle = last + 1; cycle <= ready(); cycle++) {
-            Files.deleteIfExists(Preallocation.file(segments.apply(cycle)));
+            Files.deleteIfExists(SegmentName.prepared(segments.apply(cycle)));
         }
     }
 
@@ -140,7 +135,7 @@ final class SegmentSupply {
         try {
             handles.fill();
             handles.release(); // making the file takes some too
-            preallocation.prepare(Preallocation.file(segment), bytes);
+            disk.prepare(SegmentName.prepared(segment), bytes);
             handles.fill();
             made();
             return true;

@@ -54,7 +54,7 @@ final class SegmentWriter implements AutoCloseable {
 
     private final Path directory;
     private final WalConfig config;
-    private final Syncer syncer;
+    private final Disk disk;
     private final SegmentSupply supply;
     private final SpareHandles handles;
     private final LongSupplier freeRoom;
@@ -87,14 +87,12 @@ final class SegmentWriter implements AutoCloseable {
         this.note = note;
         OwnFiles.createDirectories(directory);
         this.handles = new SpareHandles(directory);
-        this.freeRoom = wiring.disk().preallocation().freeRoom(directory);
+        this.disk = wiring.disk();
+        this.freeRoom = disk.freeRoom(directory);
         this.config = wiring.config();
-        this.syncer = wiring.disk().syncer();
-        Preallocation preallocation = wiring.disk().preallocation();
         this.cycle = firstCycle;
-        preallocation.prepare(Preallocation.file(path(firstCycle)), config.segmentBytes());
-        this.supply = new SegmentSupply(
-                this::path, firstCycle, config.segmentBytes(), preallocation, handles, wiring.reader());
+        disk.prepare(SegmentName.prepared(path(firstCycle)), config.segmentBytes());
+        this.supply = new SegmentSupply(this::path, firstCycle, config.segmentBytes(), disk, handles, wiring.reader());
         this.queue = queue(directory, config.segmentBytes())
                 .indexSpacing(INDEX_SPACING)
                 .indexCount(INDEX_COUNT)
@@ -215,16 +213,10 @@ final class SegmentWriter implements AutoCloseable {
         int end = bytes.limit();
         long first = at - bytes.position();
         if (next > at) {
-            write(bytes.limit((int) (next - first)), file, first);
-            write(bytes.limit((int) (next + PAGE - first)), file, first);
+            FileWindow.write(bytes.limit((int) (next - first)), file, first);
+            FileWindow.write(bytes.limit((int) (next + PAGE - first)), file, first);
         }
-        write(bytes.limit(end), file, first);
-    }
-
-    private static void write(ByteBuffer bytes, FileChannel file, long first) throws IOException {
-        while (bytes.hasRemaining()) {
-            file.write(bytes, first + bytes.position());
-        }
+        FileWindow.write(bytes.limit(end), file, first);
     }
 
     /** Whether the header stands where it belongs: the JVM may tell much later that it could not read or write a mapped page. */
@@ -279,7 +271,7 @@ final class SegmentWriter implements AutoCloseable {
         if (unsyncedTo == 0) {
             return;
         }
-        syncer.sync(this::force);
+        disk.sync(this::force);
         if (!wasSynced) {
             LogDirectory.sync(directory);
             wasSynced = true;

@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +47,8 @@ final class SnapshotShelf {
     private final Owner owner;
     private final LogStore marks;
     private final int chunkBytes;
+    private final SnapshotRoom room;
+    private final SecureRandom random = new SecureRandom();
 
     /** Those whose heads were read, or that were written here. */
     private final List<SnapshotMetadata> held = new ArrayList<>();
@@ -62,16 +66,13 @@ final class SnapshotShelf {
     /** Found damaged or missing since opening: they go with the next mark. */
     private final Set<String> damaged = new HashSet<>();
 
-    SnapshotShelf(Path root, Owner owner, LogStore marks, int chunkBytes) {
+    SnapshotShelf(Path root, Owner owner, LogStore marks, SnapshotConfig config, Disk disk) {
         this.root = root;
         this.directory = root.resolve(DIRECTORY);
         this.owner = owner;
         this.marks = marks;
-        this.chunkBytes = chunkBytes;
-    }
-
-    Path directory() {
-        return directory;
+        this.chunkBytes = config.chunkBytes();
+        this.room = new SnapshotRoom(directory, config.reserveBytes(), disk, marks);
     }
 
     /** Reads all heads, refuses what is not ours, and then removes what no mark names. */
@@ -109,11 +110,27 @@ final class SnapshotShelf {
         }
     }
 
+    /** Begins a file, if the disk has room for it. {@code isAlone}: no other is open, whose removal would give no room back. */
+    SnapshotWriter begin(SnapshotMetadata metadata, boolean isAlone) throws IOException {
+        ensureDirectory();
+        SnapshotMetadata mark = marks.snapshotMark(metadata.getGroupId());
+        long told = metadata.getSizeBytes(); // by another member
+        long expected = told > 0 ? told : mark.getSizeBytes();
+        long missing = room.missing(expected);
+        if (missing > 0 && isAlone) {
+            giveUpOlder(mark, missing);
+        }
+        room.check(expected);
+        String id = HexFormat.of().toHexDigits(random.nextLong());
+        return new SnapshotWriter(
+                room, owner, metadata.toBuilder().setSnapshotId(id).build(), chunkBytes);
+    }
+
     /**
      * Makes the folder again if somebody has deleted it below a running node. But not if the directory around it is another one: its disk
      * may have been unmounted, and would lack the snapshot when it is back.
      */
-    void ensureDirectory() throws IOException {
+    private void ensureDirectory() throws IOException {
         if (Files.isDirectory(directory)) {
             return;
         }
@@ -142,8 +159,7 @@ final class SnapshotShelf {
      * The disk has no room for another snapshot beside two. The one before the marked one goes if that is enough, and if the marked one is
      * known to be whole. Else the log could not be compacted any more, and would fill the disk.
      */
-    void giveUpOlder(String groupId, long missingBytes) throws IOException {
-        SnapshotMetadata mark = marks.snapshotMark(groupId);
+    private void giveUpOlder(SnapshotMetadata mark, long missingBytes) throws IOException {
         List<SnapshotMetadata> older = older(mark);
         long freed = older.stream().mapToLong(SnapshotMetadata::getSizeBytes).sum();
         if (freed < missingBytes || !verified.contains(mark.getSnapshotId())) {
@@ -162,8 +178,13 @@ final class SnapshotShelf {
         unmarked.add(metadata.getSnapshotId());
     }
 
-    /** A snapshot was discarded after all. */
-    void forget(SnapshotMetadata metadata) {
+    /** Leaves nothing of a snapshot that was begun. */
+    void discard(SnapshotWriter writer) throws IOException {
+        writer.close();
+        remove(writer.metadata());
+    }
+
+    private void forget(SnapshotMetadata metadata) {
         held.removeIf(each -> each.getSnapshotId().equals(metadata.getSnapshotId()));
         verified.remove(metadata.getSnapshotId());
         unmarked.remove(metadata.getSnapshotId());
@@ -259,16 +280,6 @@ final class SnapshotShelf {
                 Kind.DAMAGED,
                 fault + "; nothing stands in for the entries of group " + groupId + " before " + first
                         + ": replace this member, or restore its files");
-    }
-
-    /** How large the group's next one may become, as far as one can tell; 0: nothing is known. */
-    long expectedBytes(String groupId) {
-        return marks.snapshotMark(groupId).getSizeBytes();
-    }
-
-    /** Where there is no room for the log's next segment there is none to be kept for it. */
-    boolean isLogFull() {
-        return marks.isFull();
     }
 
     Path file(SnapshotMetadata metadata) {

@@ -31,8 +31,7 @@ final class SnapshotWriter implements AutoCloseable {
     private final SnapshotMetadata metadata;
     private final Path file;
     private final Path temporary;
-    private final RoomCheck room;
-    private final Syncer syncer;
+    private final SnapshotRoom room;
     private final FileChannel channel;
     private final ByteBuffer chunk;
     private final CRC32C content = new CRC32C();
@@ -40,21 +39,12 @@ final class SnapshotWriter implements AutoCloseable {
     private long unsynced;
     private long owedNanos;
 
-    /** Fails where no more is to be written. */
-    @FunctionalInterface
-    interface RoomCheck {
-        void check() throws IOException;
-    }
-
     /** Begins a file; {@code metadata} has the id that names it. */
-    SnapshotWriter(
-            Path directory, Owner owner, SnapshotMetadata metadata, RoomCheck room, Syncer syncer, int chunkBytes)
-            throws IOException {
+    SnapshotWriter(SnapshotRoom room, Owner owner, SnapshotMetadata metadata, int chunkBytes) throws IOException {
         this.metadata = metadata;
         this.room = room;
-        this.syncer = syncer;
-        this.file = directory.resolve(SnapshotName.of(metadata));
-        this.temporary = directory.resolve(SnapshotName.of(metadata) + SnapshotName.TEMPORARY_SUFFIX);
+        this.file = room.directory().resolve(SnapshotName.of(metadata));
+        this.temporary = file.resolveSibling(file.getFileName() + SnapshotName.TEMPORARY_SUFFIX);
         this.chunk = ByteBuffer.allocateDirect(chunkBytes).order(ByteOrder.LITTLE_ENDIAN);
         this.channel = OwnFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try {
@@ -66,7 +56,7 @@ final class SnapshotWriter implements AutoCloseable {
                             metadata.toBuilder().clearSizeBytes().clearCrc32C().build())
                     .build());
         } catch (IOException | RuntimeException failed) {
-            discard();
+            close();
             throw failed;
         }
     }
@@ -105,7 +95,7 @@ final class SnapshotWriter implements AutoCloseable {
                 .build();
         checkAgainstSender(whole);
         flush();
-        syncer.sync(() -> channel.force(false));
+        room.disk().sync(() -> channel.force(false));
         channel.close();
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         LogDirectory.sync(LogDirectory.parent(file));
@@ -121,12 +111,6 @@ final class SnapshotWriter implements AutoCloseable {
     public void close() throws IOException {
         channel.close();
         Files.deleteIfExists(temporary);
-    }
-
-    /** Leaves nothing of it, wherever it was. */
-    void discard() throws IOException {
-        close();
-        Files.deleteIfExists(file);
     }
 
     /** What was received is framed as it was sent, so that it must come out the same. */
@@ -187,10 +171,10 @@ final class SnapshotWriter implements AutoCloseable {
         chunk.clear();
         if (unsynced >= SYNC_EVERY_BYTES) {
             long begun = System.nanoTime();
-            syncer.sync(() -> channel.force(false));
+            room.disk().sync(() -> channel.force(false));
             owedNanos += System.nanoTime() - begun;
             unsynced = 0;
-            room.check();
+            room.check(0);
         }
     }
 }

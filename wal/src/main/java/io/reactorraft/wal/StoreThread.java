@@ -18,26 +18,33 @@ final class StoreThread extends ThreadPoolExecutor {
     private static final int IDLE_SECONDS = 60;
 
     private final Sinks.Empty<Void> ended = Sinks.empty();
+    private final AutoCloseable files;
 
-    StoreThread(String name) {
+    /** It closes {@code files} after its last task. */
+    StoreThread(String name, AutoCloseable files) {
         super(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedTransferQueue<>(), task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             return thread;
         });
+        this.files = files;
         allowCoreThreadTimeOut(true);
     }
 
-    /** Takes no more tasks. Completes when those that wait are done. */
+    /** The first subscriber ends the thread. Completes when the tasks that wait are done, and the files are closed. */
     Mono<Void> end() {
-        return Mono.defer(() -> {
-            shutdown();
-            return ended.asMono();
-        });
+        return Mono.fromRunnable(() -> execute(this::shutdown)) // as a task, so that this thread closes them
+                .then(ended.asMono())
+                .cache();
     }
 
     @Override
     protected void terminated() {
-        ended.tryEmitEmpty();
+        try {
+            files.close();
+            ended.tryEmitEmpty();
+        } catch (Exception | Error failed) {
+            ended.tryEmitError(failed);
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.reactorraft.spi.DiskFullException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * The log's own thread: takes all that waits, writes it, syncs once, and tells everybody; what comes in the meantime is
@@ -25,26 +27,20 @@ final class WalThread {
     /** What waits is taken in batches: those at the front of one need not wait for ever more that follow. */
     private static final int MAX_BATCH = 1_024;
 
-    /** How long it looks on for work before it parks, and how often in vain before it does no more. */
-    private static final long PATIENCE_NANOS = 50_000;
-
-    private static final int MAX_MISSES = 8;
-
     /** After so long without work the log has fallen quiet. */
     private static final long QUIET_NANOS = 10_000_000;
 
     private final String name;
     private final int maxQueued;
-    private final Life life;
+    private final Callable<WalWriter> opening;
     private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>(); // no lock: loops add to it
     private final Thread thread;
-    private final Work close = new Close();
+    private final Work close = new Work(new AtomicInteger(), nothing -> {});
     private final List<Work> batch = new ArrayList<>();
-    private final List<Work> written = new ArrayList<>();
-    private @Nullable WalWriter writer;
+    private final Sinks.One<WalWriter> opened = Sinks.unsafe().one();
+    private final Sinks.One<Void> finished = Sinks.unsafe().one();
+    private volatile @Nullable WalWriter writer;
     private boolean drained;
-    private boolean mustSync;
-    private int misses;
 
     /** Why nothing is taken any more; set once, before {@link #ended}. */
     private volatile @Nullable Throwable end;
@@ -54,32 +50,24 @@ final class WalThread {
     /** The thread is about to park, or has: whoever adds work wakes it. */
     private volatile boolean parks;
 
-    /** How the thread's life begins and ends; both on the thread. */
-    interface Life {
-        WalWriter open() throws IOException;
-
-        /** Work is done from here on. */
-        void ready(WalWriter writer);
-
-        /**
-         * The last thing the thread does.
-         *
-         * @param failure null: it was closed in order
-         * @param drained whether all work was done before, so that nobody has heard of the failure yet
-         */
-        void ended(@Nullable Throwable failure, boolean drained);
-    }
-
-    WalThread(String name, int maxQueued, Life life) {
+    WalThread(String name, int maxQueued, Callable<WalWriter> opening) {
         this.name = name;
         this.maxQueued = maxQueued;
-        this.life = life;
+        this.opening = opening;
         this.thread = new Thread(this::run, name);
         thread.setDaemon(true);
     }
 
-    void start() {
+    /** Opens the log on the thread, and tells how that went. */
+    Mono<WalWriter> start() {
         thread.start();
+        return opened.asMono();
+    }
+
+    /** Null while the log is not open yet. */
+    @Nullable
+    WalWriter writer() {
+        return writer;
     }
 
     /** Takes work, to be done after all that was taken before; from any thread. */
@@ -89,17 +77,18 @@ final class WalThread {
             return Mono.error(over);
         }
         if (work.take() > maxQueued) {
-            work.leave();
-            return Mono.error(new IllegalStateException(name + ": " + maxQueued
+            work.end(new IllegalStateException(name + ": " + maxQueued
                     + " writes of this group wait already (maxQueuedWrites); this one was not taken"));
+        } else {
+            enqueue(work);
         }
-        enqueue(work);
         return work.done();
     }
 
-    /** Ends the thread once all that was taken is done. Idempotent. */
-    void close() {
+    /** Ends the thread once all that was taken is done. Fails only with an error that no write was told. Idempotent. */
+    Mono<Void> close() {
         enqueue(close);
+        return finished.asMono();
     }
 
     private void enqueue(Work work) {
@@ -115,14 +104,14 @@ final class WalThread {
     private void run() {
         Throwable failure = null;
         try {
-            WalWriter opened = life.open();
-            writer = opened;
-            life.ready(opened);
-            while (!turn(opened)) {
+            WalWriter open = opening.call();
+            writer = open;
+            opened.tryEmitValue(open);
+            while (!turn(open)) {
                 // until closed
             }
             drained = true;
-            opened.close();
+            open.close();
         } catch (Throwable broken) {
             failure = broken;
         }
@@ -137,113 +126,69 @@ final class WalThread {
             WalWriter used = writer;
             Throwable told = failure == null ? null : SystemErrors.ofFile(failure, used == null ? null : used.file());
             if (told != null && used != null && !drained) {
-                abandon(used, told);
+                used.abandon(told);
             }
             end = told == null ? new IllegalStateException(name + " is closed") : told;
-            failBatch();
+            batch.forEach(work -> work.end(end)); // without effect on those that were told already
+            batch.clear();
             ended = true;
             failQueued();
-            life.ended(told, drained);
+            tell(told);
             return true;
         } catch (InternalError late) {
             return false;
         }
     }
 
+    private void tell(@Nullable Throwable failure) {
+        if (failure != null && writer == null) {
+            opened.tryEmitError(failure);
+        } else if (failure != null) {
+            log.error("{}: the log failed, nothing more is written", name, failure);
+        }
+        if (failure != null && drained) {
+            finished.tryEmitError(failure);
+        } else {
+            finished.tryEmitEmpty();
+        }
+    }
+
     /** One batch; true where it was the last. */
     private boolean turn(WalWriter writer) throws IOException {
-        batch.add(take(writer));
-        Work more;
-        while (batch.size() <= MAX_BATCH && (more = queue.poll()) != null) {
-            batch.add(more);
-        }
-        for (int i = 0; i < batch.size(); i++) { // no iterator: this goes on for each sync
-            Work work = batch.get(i);
-            if (work == close) {
-                finish(writer);
-                return true;
-            }
-            if (work.isBarrier()) {
-                finish(writer);
-            }
+        Work work = take(writer);
+        for (int taken = 1; work != null && work != close; taken++) {
             write(writer, work);
-            if (work.isBarrier()) {
-                finish(writer);
-            }
+            work = taken < MAX_BATCH ? queue.poll() : null;
         }
         finish(writer);
-        batch.clear();
-        return false;
+        return work == close;
     }
 
     private void write(WalWriter writer, Work work) throws IOException {
+        batch.add(work); // before, so that it is told of a failure
         try {
-            mustSync |= work.write(writer) == Work.Durability.SYNCED;
-            written.add(work);
+            work.write().check(writer);
         } catch (IllegalArgumentException | DiskFullException refused) {
-            work.leave();
-            work.fail(refused);
-        }
-    }
-
-    /** Makes what was written durable, then shows it and keeps the promises, in order. */
-    private void finish(WalWriter writer) throws IOException {
-        if (written.isEmpty()) {
+            batch.remove(work);
+            work.end(refused);
             return;
         }
-        writer.commit(mustSync);
-        mustSync = false;
-        for (int i = 0; i < written.size(); i++) {
-            written.get(i).publish(writer);
-        }
-        writer.published();
-        for (int i = 0; i < written.size(); i++) {
-            Work work = written.get(i);
-            work.leave();
-            work.complete();
-        }
-        written.clear();
+        work.write().to(writer);
+    }
+
+    /** Makes what was written durable and shows it, then keeps the promises, in order. */
+    private void finish(WalWriter writer) throws IOException {
+        writer.commit();
+        batch.forEach(work -> work.end(null));
+        batch.clear();
         writer.touchNext();
         if (Thread.interrupted()) {
             log.warn("{} was interrupted by a subscriber, and goes on", name); // an interrupt would close its files
         }
     }
 
-    /** Closes files after a failure, which stays the one that is told. */
-    private static void abandon(WalWriter writer, Throwable broken) {
-        try {
-            writer.abandon();
-        } catch (Throwable alsoBroken) {
-            broken.addSuppressed(alsoBroken);
-        }
-    }
-
-    /**
-     * A thread that parks wakes late, by as much as a small sync takes: so it looks on for a moment before, as long as that
-     * pays off.
-     */
-    private Work take(WalWriter writer) throws IOException {
-        long began = System.nanoTime();
-        if (misses < MAX_MISSES) {
-            while (System.nanoTime() - began < PATIENCE_NANOS) {
-                Work next = queue.poll();
-                if (next != null) {
-                    misses = 0;
-                    return next;
-                }
-                Thread.onSpinWait();
-            }
-            misses++;
-        }
-        Work next = park(writer);
-        if (System.nanoTime() - began < 2 * PATIENCE_NANOS) {
-            misses = 0;
-        }
-        return next;
-    }
-
     /** Waits for work. What may wait until the log falls quiet is done here. */
-    private Work park(WalWriter writer) throws IOException {
+    private Work take(WalWriter writer) throws IOException {
         parks = true; // before the last look: whoever adds after it sees this
         Work next = queue.poll();
         long quietFrom = System.nanoTime() + QUIET_NANOS;
@@ -266,41 +211,9 @@ final class WalThread {
         return next;
     }
 
-    private void failBatch() {
-        for (Work work : batch) {
-            fail(work);
-        }
-        batch.clear();
-        written.clear();
-    }
-
     private void failQueued() {
         for (Work work = queue.poll(); work != null; work = queue.poll()) {
-            fail(work);
-        }
-    }
-
-    private void fail(Work work) {
-        Throwable why = end;
-        if (work != close && why != null) {
-            work.fail(why); // without effect on those that were told already
-        }
-    }
-
-    /** The end of all work. */
-    private static final class Close extends Work {
-        Close() {
-            super(new AtomicInteger());
-        }
-
-        @Override
-        Durability write(WalWriter writer) {
-            throw new AssertionError("closing writes nothing");
-        }
-
-        @Override
-        void publish(WalWriter writer) {
-            throw new AssertionError("closing shows nothing");
+            work.end(end);
         }
     }
 }

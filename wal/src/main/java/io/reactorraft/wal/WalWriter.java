@@ -12,9 +12,9 @@ import io.reactorraft.spi.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +36,17 @@ final class WalWriter implements AutoCloseable {
     private final SegmentStart owner;
     private final BatchEncoder encoder;
     private final List<Segment> segments;
+
+    /** What the views are to show once it is committed, in order. */
+    private final List<Runnable> unshown = new ArrayList<>();
+
     private long last;
     private long durable;
-    private long[] positions = new long[1024];
-    private int positioned;
-    private int placed;
+    private boolean mustSync;
+
+    /** Where the document that is being encoded lies, once the appender has told it. */
+    private AtomicLong position = new AtomicLong();
+
     private int headBytes;
     private long sealedBytes;
     private long writingNanos;
@@ -63,7 +69,7 @@ final class WalWriter implements AutoCloseable {
     void begin() throws IOException {
         reader.begin(owner.getChecksumSeed());
         head();
-        commit(true);
+        commitDurably();
         mark.sync();
     }
 
@@ -76,9 +82,7 @@ final class WalWriter implements AutoCloseable {
     void check(GroupLog group, SnapshotMetadata snapshot) {
         GroupStart start = group.start(snapshot);
         int bytes = RecordLayout.sizeOf(start.getSerializedSize());
-        if (!holds(start.getSerializedSize())) {
-            throw tooLarge("the snapshot mark of group " + group.groupId(), start.getSerializedSize());
-        }
+        checkSize(start, group);
         for (GroupLog other : groups.numbered()) {
             bytes += other == group ? 0 : RecordLayout.sizeOf(other.start().getSerializedSize());
         }
@@ -89,9 +93,14 @@ final class WalWriter implements AutoCloseable {
         }
     }
 
-    /** Whether a segment can hold a record with that payload. */
-    boolean holds(int payloadBytes) {
-        return payloadBytes <= config.maxPayloadBytes();
+    /** Refuses an entry, or the start of a group with its mark, that no segment could hold. */
+    void checkSize(MessageLite payload, GroupLog group) {
+        if (payload.getSerializedSize() > config.maxPayloadBytes()) {
+            String what = payload instanceof Entry entry ? "entry " + entry.getIndex() : "the snapshot mark";
+            throw new IllegalArgumentException(what + " of group " + group.groupId() + " has "
+                    + payload.getSerializedSize() + " bytes, and a record of a segment of " + config.segmentBytes()
+                    + " bytes takes " + config.maxDocumentBytes() + " at most");
+        }
     }
 
     /**
@@ -117,33 +126,27 @@ final class WalWriter implements AutoCloseable {
         return writer.full();
     }
 
-    /** The refusal of what no segment could hold. */
-    IllegalArgumentException tooLarge(String what, int payloadBytes) {
-        return new IllegalArgumentException(what + " has " + payloadBytes + " bytes, and a record of a segment of "
-                + config.segmentBytes() + " bytes takes " + config.maxDocumentBytes() + " at most");
-    }
-
-    /** Writes; durable after the next {@link #commit}. */
+    /** Writes; shown after the next {@link #commit}, as all that follow. */
     void hardState(GroupLog group, HardState hardState) throws IOException {
         introduce(group);
         add(RecordType.HARD_STATE, group.number(), hardState);
+        mustSync |= group.mustSync(hardState);
         group.hardState(hardState);
+        unshown.add(() -> group.view().hardState(hardState));
     }
 
-    /** Writes; durable after the next {@link #commit}. */
-    void mark(GroupLog group, SnapshotMetadata snapshot, boolean logBegins) throws IOException {
+    void mark(GroupLog group, SnapshotMetadata snapshot) throws IOException {
+        boolean logBegins = group.lacks(snapshot);
         introduce(group);
         makeRoom(snapshot.getSerializedSize());
         encode(RecordType.SNAPSHOT_MARK, logBegins ? RecordLayout.LOG_BEGINS : 0, group.number(), snapshot);
+        mustSync = true;
         group.mark(snapshot, logBegins);
+        unshown.add(() -> group.view().mark(snapshot, logBegins));
     }
 
-    /**
-     * Writes; durable after the next {@link #commit}.
-     *
-     * @return where in {@link #positions} the first entry's position stands, once committed
-     */
-    int entries(GroupLog group, List<Entry> entries) throws IOException {
+    /** Entries replace those from their first index on. */
+    void entries(GroupLog group, List<Entry> entries) throws IOException {
         introduce(group);
         long before = entries.get(0).getIndex() - 1;
         if (before < group.last()) {
@@ -154,44 +157,43 @@ final class WalWriter implements AutoCloseable {
             add(RecordType.TRUNCATE, group.number(), truncation);
             group.truncate(before);
         }
-        int first = positioned;
-        for (int i = 0; i < entries.size(); i++) {
-            Entry entry = entries.get(i);
-            add(RecordType.ENTRY, group.number(), entry);
-            if (positioned == positions.length) {
-                positions = Arrays.copyOf(positions, positioned * 2);
-            }
-            positioned++;
-            group.append(entry);
+        for (int done = 0; done < entries.size(); ) {
+            done += fillDocument(group, entries.subList(done, entries.size()));
         }
-        return first;
+        mustSync |= config.syncEntries();
+        unshown.add(() -> measureCache(group));
     }
 
-    /** Where the entries of the batch lie; valid from its commit to {@link #published}. */
-    long[] positions() {
-        return positions;
+    /** Writes as many of the entries as go into one document, and says how many. */
+    private int fillDocument(GroupLog group, List<Entry> entries) throws IOException {
+        int count = 0;
+        do {
+            add(RecordType.ENTRY, group.number(), entries.get(count));
+            group.append(entries.get(count++));
+        } while (count < entries.size() && fits(entries.get(count).getSerializedSize()));
+        List<Entry> written = entries.subList(0, count);
+        AtomicLong document = position;
+        unshown.add(() -> group.view().append(written, document.get()));
+        return count;
     }
 
-    /** The positions were taken over. */
-    void published() {
-        positioned = 0;
-        placed = 0;
-    }
-
-    /** Whether entries are to be durable before anybody is told that they are written. */
-    boolean syncsEntries() {
-        return config.syncEntries();
-    }
-
-    /** Hands what was written to the segment and, where it must be, makes all of it durable. */
-    void commit(boolean mustSync) throws IOException {
+    /** Hands what was written to the segment, makes it durable if any of it must be, and shows it. */
+    void commit() throws IOException {
         flush();
         if (mustSync && durable < last) {
             sync();
         }
+        mustSync = false;
         writingNanos = 0; // or writes that nobody waits for would count for the next sync
+        unshown.forEach(Runnable::run);
+        unshown.clear();
         writer.prepareNext();
         measure();
+    }
+
+    private void commitDurably() throws IOException {
+        mustSync = true;
+        commit();
     }
 
     /** Prepares the next write, while nobody waits for it. */
@@ -214,8 +216,9 @@ final class WalWriter implements AutoCloseable {
         mark.sync();
     }
 
-    /** Removes segments that every group has let go of, oldest first. */
-    void compact() throws IOException {
+    /** A group lets go of a prefix of its log. Segments that every group has let go of are removed, oldest first. */
+    void compact(GroupLog releasing, long upTo) throws IOException {
+        releasing.release(upTo);
         int removable = 0;
         while (removable + 1 < segments.size()
                 && holders(segments.get(removable + 1)).isEmpty()) {
@@ -225,16 +228,14 @@ final class WalWriter implements AutoCloseable {
             noteHeld();
             return;
         }
-        commit(true); // the head that stands in for what goes
+        commitDurably(); // the head that stands in for what goes
         for (int i = 0; i < removable; i++) {
             writer.delete(segments.get(0).path());
             segments.remove(0);
         }
         segmentsChanged();
-        int first = segments.get(0).cycle();
         for (GroupLog group : groups.numbered()) {
-            group.view().compact(first);
-            group.compact(group.view().firstIndex() - 1);
+            group.compact(segments.get(0).cycle());
             measureCache(group);
         }
     }
@@ -244,16 +245,18 @@ final class WalWriter implements AutoCloseable {
     public void close() throws IOException {
         try (mark;
                 writer) {
-            commit(true);
+            commitDurably();
             mark.sync();
         }
     }
 
-    /** Gives up files without another word to the disk, after an error. */
-    void abandon() throws IOException {
+    /** Gives up files without another word to the disk, after a failure, which stays the one that is told. */
+    void abandon(Throwable failure) {
         try (mark;
                 writer) {
             encoder.clear();
+        } catch (Throwable alsoBroken) {
+            failure.addSuppressed(alsoBroken);
         }
     }
 
@@ -289,12 +292,16 @@ final class WalWriter implements AutoCloseable {
         encode(type, (byte) 0, group, payload);
     }
 
+    private boolean fits(int payloadBytes) {
+        return encoder.fits(payloadBytes) && writer.fits(encoder.size() + RecordLayout.sizeOf(payloadBytes));
+    }
+
     /** Begins another document or another segment where the next record does not fit. */
     private void makeRoom(int payloadBytes) throws IOException {
         if (!encoder.fits(payloadBytes)) {
             flush();
         }
-        if (!writer.fits(encoder.size() + RecordLayout.sizeOf(payloadBytes))) {
+        if (!fits(payloadBytes)) {
             roll();
         }
     }
@@ -313,8 +320,8 @@ final class WalWriter implements AutoCloseable {
         long at = writer.write(encoder.bytes(), last);
         writingNanos += System.nanoTime() - started;
         encoder.clear();
-        Arrays.fill(positions, placed, positioned, EntryIndex.position(writer.cycle(), Math.toIntExact(at)));
-        placed = positioned;
+        position.set(EntryIndex.position(writer.cycle(), Math.toIntExact(at)));
+        position = new AtomicLong();
     }
 
     private void sync() throws IOException {
@@ -345,7 +352,7 @@ final class WalWriter implements AutoCloseable {
     }
 
     /** Reports what the newest entries of a group take in memory now. */
-    void measureCache(GroupLog group) {
+    private void measureCache(GroupLog group) {
         timer.cached(group.groupId(), group.view().cachedBytes());
     }
 
@@ -355,10 +362,8 @@ final class WalWriter implements AutoCloseable {
 
     /** The first records of a segment, from which alone a log can go on. */
     private void head() throws IOException {
-        List<GroupStart> starts = new ArrayList<>();
-        for (GroupLog group : groups.numbered()) {
-            starts.add(group.start());
-        }
+        List<GroupStart> starts =
+                groups.numbered().stream().map(GroupLog::start).toList();
         SegmentStart start = owner.toBuilder()
                 .setPreviousRecord(last)
                 .setGroups(starts.size())

@@ -1,8 +1,8 @@
 package io.reactorraft.wal;
 
-import io.reactorraft.spi.DiskFullException;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -11,77 +11,55 @@ import reactor.core.publisher.Sinks;
 /**
  * Something the log's thread is asked to do, and the promise that it is done.
  *
- * <p>Writes are gathered: all of a batch are written, one sync makes them durable, then each is shown and its promise
- * kept, in order.
+ * <p>Writes are gathered: all of a batch are written, one sync makes them durable, then each promise is kept, in order.
  */
-abstract class Work {
+final class Work {
     private static final Logger log = LoggerFactory.getLogger(Work.class);
 
-    private static final String SUBSCRIBER_THREW = "a subscriber of the log threw";
-
     private final AtomicInteger waiting;
+    private final Write write;
     private final Sinks.One<Void> promise = Sinks.unsafe().one();
 
+    @FunctionalInterface
+    interface Write {
+
+        /** Refuses what cannot be written. The log goes on then, whereas any error of {@link #to} ends it. */
+        default void check(WalWriter writer) {}
+
+        void to(WalWriter writer) throws IOException;
+    }
+
     /** {@code waiting} counts what is taken and not done. */
-    Work(AtomicInteger waiting) {
+    Work(AtomicInteger waiting, Write write) {
         this.waiting = waiting;
+        this.write = write;
     }
 
     /** Counts itself, and says how many there are now. */
-    final int take() {
+    int take() {
         return waiting.incrementAndGet();
     }
 
-    /** Counts itself no more. */
-    final void leave() {
-        waiting.decrementAndGet();
-    }
-
     /** Signals once the work is done, on the log's thread; many may subscribe, at any time. */
-    final Mono<Void> done() {
+    Mono<Void> done() {
         return promise.asMono();
     }
 
-    /**
-     * Writes, or does what is not a write.
-     *
-     * @return what it needs before its promise is kept
-     * @throws IllegalArgumentException where it is refused; nothing was written then
-     * @throws DiskFullException where it is refused for now; nothing was written then
-     */
-    abstract Durability write(WalWriter writer) throws IOException;
-
-    /** Shows what is done now. */
-    abstract void publish(WalWriter writer);
-
-    /** Whether all that came before must be done first. */
-    boolean isBarrier() {
-        return false;
+    Write write() {
+        return write;
     }
 
-    /** Keeps the promise. An error of the one who is told is not ours to stop for. */
-    final void complete() {
+    /** Keeps the promise, or breaks it with an error. An error of the one who is told is not ours to stop for. */
+    void end(@Nullable Throwable error) {
+        waiting.decrementAndGet();
         try {
-            promise.tryEmitEmpty();
+            if (error == null) {
+                promise.tryEmitEmpty();
+            } else {
+                promise.tryEmitError(error);
+            }
         } catch (Throwable thrown) {
-            log.error(SUBSCRIBER_THREW, thrown);
+            log.error("a subscriber of the log threw", thrown);
         }
-    }
-
-    /** Breaks the promise, unless it was kept. */
-    final void fail(Throwable error) {
-        try {
-            promise.tryEmitError(error);
-        } catch (Throwable thrown) {
-            log.error(SUBSCRIBER_THREW, thrown);
-        }
-    }
-
-    /** What work needs from the batch it is in. */
-    enum Durability {
-        /** Durable with the batch: one sync for all. */
-        SYNCED,
-        /** Written with the batch, and durable with a later one. */
-        WRITTEN
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,15 +26,34 @@ class BrokenPagesTest {
                         + " \\| after: \\1 \\| closed: done");
     }
 
+    /** Half of the entries stand in the full segment by then. */
+    @Test
+    void anErrorInTheMidstOfAWriteIsNoRefusalWhateverItsType() {
+        AtomicBoolean isLost = new AtomicBoolean();
+        ChronicleLogStore store = Logs.open(directory, Logs.SMALL, new BeforeSync(() -> {
+            if (isLost.getAndSet(false)) {
+                throw new IllegalArgumentException("no such position");
+            }
+        }));
+        isLost.set(true);
+
+        StepVerifier.create(store.append(Logs.GROUP, Logs.UNCHANGED, Logs.entries(1, 400, 1_000)))
+                .expectError(IOException.class)
+                .verify(Logs.SOON);
+        StepVerifier.create(store.append(Logs.GROUP, Logs.hardState(2, "n1", 0), List.of()))
+                .expectError(IOException.class)
+                .verify(Logs.SOON);
+        Logs.close(store);
+    }
+
     @Test
     void whatChronicleMeetsOnALostPageIsAnErrorOfTheFile() {
         AtomicBoolean isLost = new AtomicBoolean();
-        ChronicleLogStore store = Logs.open(directory, Logs.SMALL, flush -> {
+        ChronicleLogStore store = Logs.open(directory, Logs.SMALL, new BeforeSync(() -> {
             if (isLost.get()) {
                 throw new IllegalStateException("no header");
             }
-            flush.run();
-        });
+        }));
         isLost.set(true);
 
         StepVerifier.create(store.append(Logs.GROUP, Logs.UNCHANGED, Logs.entries(1, 1, 10))

@@ -12,8 +12,7 @@ class ChronicleLogStoreTest extends FullDiskContract {
     @Override
     protected LogStore store() {
         return new ChronicleLogStore(
-                WalConfig.defaults().withSegmentBytes(256 << 10).withCacheBytes(20_000),
-                new LogDisk(Syncer.DISK, disk));
+                WalConfig.defaults().withSegmentBytes(256 << 10).withCacheBytes(20_000), disk);
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** A disk that is full when a test wants it. */
-final class FickleDisk implements Preallocation {
+final class FickleDisk implements Disk {
     private final Semaphore refused = new Semaphore(0);
     private final Semaphore made = new Semaphore(0);
     private volatile boolean full;
@@ -25,7 +25,7 @@ final class FickleDisk implements Preallocation {
             refused.release();
             throw new IOException("No space left on device");
         }
-        Preallocation.DISK.prepare(file, bytes);
+        Disk.REAL.prepare(file, bytes);
         made.release();
     }
 

@@ -139,17 +139,12 @@ class FullDiskTest {
     @Test
     void aDiskThatPromisesNoRoomIsAskedForIt(@TempDir Path other) {
         AtomicLong free = new AtomicLong(1L << 30);
-        LogDisk copying = new LogDisk(Syncer.DISK, new Preallocation() {
-            @Override
-            public void prepare(Path file, int bytes) throws IOException {
-                DISK.prepare(file, bytes);
-            }
-
+        Disk copying = new Disk() {
             @Override
             public LongSupplier freeRoom(Path ofDirectory) {
                 return free::get;
             }
-        });
+        };
         ChronicleLogStore log = new ChronicleLogStore(Logs.SMALL, copying);
         log.open(other, "c1", "n1").block(Logs.SOON);
         Logs.append(log, Logs.entries(1, 1, ENTRY));
@@ -209,7 +204,7 @@ class FullDiskTest {
     }
 
     private ChronicleLogStore opened(Path path) {
-        ChronicleLogStore made = new ChronicleLogStore(Logs.SMALL, new LogDisk(Syncer.DISK, disk));
+        ChronicleLogStore made = new ChronicleLogStore(Logs.SMALL, disk);
         made.open(path, "c1", "n1").block(Logs.SOON);
         return made;
     }

@@ -30,12 +30,12 @@ class GroupCommitTest {
     @TempDir
     Path directory;
 
-    private final GatedSyncer syncer = new GatedSyncer();
+    private final GatedDisk disk = new GatedDisk();
     private ChronicleLogStore store;
 
     @BeforeEach
     void open() {
-        store = Logs.open(directory, Logs.SMALL.withMaxQueuedWrites(100), syncer);
+        store = Logs.open(directory, Logs.SMALL.withMaxQueuedWrites(100), disk);
     }
 
     @AfterEach
@@ -45,31 +45,31 @@ class GroupCommitTest {
 
     @Test
     void whatComesDuringASyncSharesTheNextOne() {
-        int before = syncer.syncs();
-        syncer.hold();
+        int before = disk.syncs();
+        disk.hold();
         Mono<Void> first = append(1);
-        syncer.awaitSync();
+        disk.awaitSync();
         List<Mono<Void>> others = new ArrayList<>();
         for (long index = 2; index <= 60; index++) {
             others.add(append(index));
         }
 
-        syncer.release();
+        disk.release();
         Mono.when(others).and(first).block(Logs.SOON);
 
-        assertThat(syncer.syncs() - before).isEqualTo(2);
+        assertThat(disk.syncs() - before).isEqualTo(2);
         assertThat(Logs.read(store, 1, 61)).isEqualTo(Logs.entries(1, 60, 10));
     }
 
     @Test
     void nothingIsShownOrPromisedBeforeItIsDurable() {
-        syncer.hold();
+        disk.hold();
         Mono<Void> promise = append(1);
-        syncer.awaitSync();
+        disk.awaitSync();
 
         assertThat(store.view(Logs.GROUP).lastIndex()).isZero();
 
-        StepVerifier.create(promise).then(syncer::release).expectComplete().verify(Logs.SOON);
+        StepVerifier.create(promise).then(disk::release).expectComplete().verify(Logs.SOON);
         assertThat(store.view(Logs.GROUP).lastIndex()).isEqualTo(1);
     }
 
@@ -92,15 +92,15 @@ class GroupCommitTest {
     void aCommitIndexAloneNeedsNoSync() {
         store.append(Logs.GROUP, Logs.hardState(1, "n1", 0), Logs.entries(1, 5, 10))
                 .block(Logs.SOON);
-        int before = syncer.syncs();
+        int before = disk.syncs();
 
         for (long commit = 1; commit <= 5; commit++) {
             store.append(Logs.GROUP, Logs.hardState(1, "n1", commit), List.of()).block(Logs.SOON);
         }
-        assertThat(syncer.syncs()).isEqualTo(before);
+        assertThat(disk.syncs()).isEqualTo(before);
 
         store.append(Logs.GROUP, Logs.hardState(1, "n2", 5), List.of()).block(Logs.SOON);
-        assertThat(syncer.syncs()).isEqualTo(before + 1);
+        assertThat(disk.syncs()).isEqualTo(before + 1);
     }
 
     /** Whoever was removed is gone once it knows: if the others could forget, they would wait for its vote for ever. */
@@ -111,27 +111,27 @@ class GroupCommitTest {
                 .build();
         store.append(Logs.GROUP, Logs.hardState(1, "n1", 0), List.of(Logs.entry(1, 10), change, Logs.entry(3, 10)))
                 .block(Logs.SOON);
-        int before = syncer.syncs();
+        int before = disk.syncs();
 
         store.append(Logs.GROUP, Logs.hardState(1, "n1", 2), List.of()).block(Logs.SOON);
-        assertThat(syncer.syncs()).isEqualTo(before + 1);
+        assertThat(disk.syncs()).isEqualTo(before + 1);
 
         store.append(Logs.GROUP, Logs.hardState(1, "n1", 3), List.of()).block(Logs.SOON);
-        assertThat(syncer.syncs()).isEqualTo(before + 1);
+        assertThat(disk.syncs()).isEqualTo(before + 1);
     }
 
     @Test
     void entriesThatNeedNoSyncAreThereAfterTheProcessIsKilledAndVotesAreSyncedAllTheSame() throws IOException {
         Path other = directory.resolve("unsynced");
-        ChronicleLogStore unsynced = Logs.open(other, Logs.SMALL.withSyncEntries(false), syncer);
+        ChronicleLogStore unsynced = Logs.open(other, Logs.SMALL.withSyncEntries(false), disk);
         unsynced.append(Logs.GROUP, Logs.hardState(1, "n1", 0), List.of()).block(Logs.SOON);
-        int before = syncer.syncs();
+        int before = disk.syncs();
         for (long index = 1; index <= 50; index++) {
             Logs.append(unsynced, Logs.entries(index, index, 10));
         }
-        assertThat(syncer.syncs()).isEqualTo(before);
+        assertThat(disk.syncs()).isEqualTo(before);
         unsynced.append(Logs.GROUP, Logs.hardState(2, "n2", 0), List.of()).block(Logs.SOON);
-        assertThat(syncer.syncs()).isEqualTo(before + 1);
+        assertThat(disk.syncs()).isEqualTo(before + 1);
         Logs.append(unsynced, Logs.entries(51, 60, 10));
 
         Path killed = Logs.copy(other, directory.resolve("killed"));
@@ -143,33 +143,33 @@ class GroupCommitTest {
     void whatChangesNothingIsNotWritten() {
         store.append(Logs.GROUP, Logs.hardState(1, "n1", 0), Logs.entries(1, 1, 10))
                 .block(Logs.SOON);
-        int before = syncer.syncs();
+        int before = disk.syncs();
 
         store.append(Logs.GROUP, Logs.hardState(1, "n1", 0), List.of()).block(Logs.SOON);
         store.append(Logs.GROUP, Logs.UNCHANGED, List.of()).block(Logs.SOON);
 
-        assertThat(syncer.syncs()).isEqualTo(before);
+        assertThat(disk.syncs()).isEqualTo(before);
     }
 
     @Test
     void aSyncThatFailsIsTheLast() {
         append(1).block(Logs.SOON);
         IOException broken = new IOException("the disk is gone");
-        syncer.hold();
+        disk.hold();
         Mono<Void> failing = append(2);
-        syncer.awaitSync();
+        disk.awaitSync();
         Mono<Void> waiting = append(3);
-        syncer.fail(broken);
-        syncer.release();
+        disk.fail(broken);
+        disk.release();
 
-        int before = syncer.syncs();
+        int before = disk.syncs();
         StepVerifier.create(failing)
                 .expectErrorSatisfies(e -> assertThat(e).isSameAs(broken))
                 .verify(Logs.SOON);
         StepVerifier.create(waiting)
                 .expectErrorSatisfies(e -> assertThat(e).isSameAs(broken))
                 .verify(Logs.SOON);
-        syncer.fail(null);
+        disk.fail(null);
         StepVerifier.create(append(2))
                 .expectErrorSatisfies(e -> assertThat(e).isSameAs(broken))
                 .verify(Logs.SOON);
@@ -178,12 +178,12 @@ class GroupCommitTest {
                 .verify(Logs.SOON);
         StepVerifier.create(store.close()).expectComplete().verify(Logs.SOON);
 
-        assertThat(syncer.syncs()).isEqualTo(before);
+        assertThat(disk.syncs()).isEqualTo(before);
     }
 
     @Test
     void closingWorksAtOnceAfterAFailureThatWasTold() {
-        syncer.fail(new IOException("the disk is gone"));
+        disk.fail(new IOException("the disk is gone"));
 
         StepVerifier.create(append(1).onErrorResume(broken -> store.close()))
                 .expectComplete()
@@ -193,7 +193,7 @@ class GroupCommitTest {
     @Test
     void whatWasReadableBeforeAFailureStillIs() {
         append(1).block(Logs.SOON);
-        syncer.fail(new IOException("the disk is gone"));
+        disk.fail(new IOException("the disk is gone"));
         append(2).onErrorComplete().block(Logs.SOON);
 
         assertThat(Logs.read(store, 1, 2)).isEqualTo(Logs.entries(1, 1, 10));
@@ -206,7 +206,7 @@ class GroupCommitTest {
                 .block(Logs.SOON);
         store.append(Logs.GROUP, Logs.hardState(1, "n1", 2), List.of()).block(Logs.SOON);
         IOException broken = new IOException("the disk is gone");
-        syncer.fail(broken);
+        disk.fail(broken);
 
         StepVerifier.create(store.close())
                 .expectErrorSatisfies(e -> assertThat(e).isSameAs(broken))
@@ -215,9 +215,9 @@ class GroupCommitTest {
 
     @Test
     void moreThanTheLimitOfWritesIsNotTaken() {
-        syncer.hold();
+        disk.hold();
         List<Mono<Void>> taken = new ArrayList<>(List.of(append(1)));
-        syncer.awaitSync();
+        disk.awaitSync();
         for (long index = 2; index <= 100; index++) {
             taken.add(append(index));
         }
@@ -227,7 +227,7 @@ class GroupCommitTest {
                 .hasMessageContaining("100 writes of this group wait already (maxQueuedWrites)");
 
         taken.add(append("users", 1)); // another group has its own limit
-        syncer.release();
+        disk.release();
         Mono.when(taken).block(Logs.SOON);
         append(101).block(Logs.SOON);
         assertThat(store.view(Logs.GROUP).lastIndex()).isEqualTo(101);
@@ -235,13 +235,13 @@ class GroupCommitTest {
 
     @Test
     void closingDrainsWhatWasTaken() {
-        syncer.hold();
+        disk.hold();
         Mono<Void> first = append(1);
-        syncer.awaitSync();
+        disk.awaitSync();
         Mono<Void> second = append(2);
         Mono<Void> closed = store.close();
         closed.subscribe();
-        syncer.release();
+        disk.release();
 
         Mono.when(first, second, closed).block(Logs.SOON);
         store = Logs.open(directory);
@@ -250,14 +250,14 @@ class GroupCommitTest {
 
     @Test
     void aSubscriberThatInterruptsOrThrowsDoesNotStopTheLog() {
-        syncer.hold(); // so that both are told on the log's thread
+        disk.hold(); // so that both are told on the log's thread
         Mono<Void> first = append(1);
-        syncer.awaitSync();
+        disk.awaitSync();
         first.subscribe(none -> {}, error -> {}, () -> Thread.currentThread().interrupt());
         append(2).subscribe(none -> {}, error -> {}, () -> {
             throw new IllegalStateException("a careless subscriber");
         });
-        syncer.release();
+        disk.release();
         append(3).block(Logs.SOON);
 
         assertThat(store.view(Logs.GROUP).lastIndex()).isEqualTo(3);
@@ -266,27 +266,27 @@ class GroupCommitTest {
     @Test
     void everySyncIsMeasuredAndTheSizeToo() {
         close();
-        store = new ChronicleLogStore(Logs.SMALL, syncer);
+        store = new ChronicleLogStore(Logs.SMALL, disk);
         List<Metric> seen = new CopyOnWriteArrayList<>();
         store.measure((metric, group, peer, value) -> {
             assertThat(group).isEqualTo(metric == Metric.LOG_CACHE_BYTES ? Logs.GROUP : "");
             assertThat(value).isPositive();
             seen.add(metric);
         });
-        int before = syncer.syncs();
+        int before = disk.syncs();
         store.open(directory, "c1", "n1").block(Logs.SOON);
         append(1).block(Logs.SOON);
 
         assertThat(seen).contains(Metric.LOG_BYTES, Metric.LOG_CACHE_BYTES);
         assertThat(seen)
                 .filteredOn(metric -> metric == Metric.LOG_SYNC_DURATION)
-                .hasSize(syncer.syncs() - before);
+                .hasSize(disk.syncs() - before);
     }
 
     @Test
     void theCacheIsBoundedAndMeasured() {
         close();
-        store = new ChronicleLogStore(Logs.SMALL.withCacheBytes(5_000), syncer);
+        store = new ChronicleLogStore(Logs.SMALL.withCacheBytes(5_000), disk);
         List<Long> cached = new CopyOnWriteArrayList<>();
         store.measure((metric, group, peer, value) -> {
             if (metric == Metric.LOG_CACHE_BYTES) {
@@ -313,7 +313,7 @@ class GroupCommitTest {
         logger.addAppender(said);
         logger.setLevel(Level.WARN);
         logger.setAdditive(false);
-        store = Logs.open(directory, Logs.SMALL.withSlowSync(Duration.ZERO), syncer);
+        store = Logs.open(directory, Logs.SMALL.withSlowSync(Duration.ZERO), disk);
         append(1).block(Logs.SOON);
         close();
         logger.detachAppender(said);

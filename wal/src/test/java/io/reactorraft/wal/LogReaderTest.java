@@ -17,7 +17,7 @@ class LogReaderTest {
 
     @AfterEach
     void end() {
-        reader.shutdown();
+        reader.end().block(LIMIT);
     }
 
     /** Nobody would apply entries any more if this were not told. */
@@ -57,6 +57,6 @@ class LogReaderTest {
                 .verify(LIMIT);
         gate.countDown();
         assertThat(read.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        shared.shutdown();
+        shared.end().block(LIMIT);
     }
 }

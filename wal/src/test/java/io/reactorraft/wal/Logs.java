@@ -46,8 +46,8 @@ final class Logs {
         return open(directory, new ChronicleLogStore(config));
     }
 
-    static ChronicleLogStore open(Path directory, WalConfig config, Syncer syncer) {
-        return open(directory, new ChronicleLogStore(config, syncer));
+    static ChronicleLogStore open(Path directory, WalConfig config, Disk disk) {
+        return open(directory, new ChronicleLogStore(config, disk));
     }
 
     private static ChronicleLogStore open(Path directory, ChronicleLogStore store) {

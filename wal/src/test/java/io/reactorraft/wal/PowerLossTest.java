@@ -22,19 +22,19 @@ class PowerLossTest {
     @Test
     void whateverPagesWereWrittenAllThatWasAcknowledgedIsThereAndNothingElseThanWasAppended() throws IOException {
         Path log = directory.resolve("log");
-        GatedSyncer syncer = new GatedSyncer();
-        ChronicleLogStore store = Logs.open(log, Logs.SMALL, syncer);
+        GatedDisk disk = new GatedDisk();
+        ChronicleLogStore store = Logs.open(log, Logs.SMALL, disk);
         for (long index = 1; index <= ACKNOWLEDGED; index++) {
             Logs.append(store, Logs.entries(index, index, 700));
         }
         Path before = Logs.copy(log, directory.resolve("before"));
-        syncer.hold();
+        disk.hold();
         Mono<Void> unsynced =
                 store.append(Logs.GROUP, Logs.UNCHANGED, Logs.entries(ACKNOWLEDGED + 1, ACKNOWLEDGED + 20, 1_500));
         unsynced.subscribe();
-        syncer.awaitSync();
+        disk.awaitSync();
         Path during = Logs.copy(log, directory.resolve("during"));
-        syncer.release();
+        disk.release();
         unsynced.block(Logs.SOON);
         Logs.close(store);
 

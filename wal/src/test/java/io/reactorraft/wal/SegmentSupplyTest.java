@@ -20,7 +20,12 @@ class SegmentSupplyTest {
             cycle -> Path.of(cycle + SegmentName.SUFFIX),
             1,
             1 << 20,
-            (file, bytes) -> make(file),
+            new Disk() {
+                @Override
+                public void prepare(Path file, int bytes) {
+                    make(file);
+                }
+            },
             new SpareHandles(Path.of(".")),
             background::add);
 
@@ -30,7 +35,7 @@ class SegmentSupplyTest {
         supply.order(1);
         runBackground();
 
-        assertThat(made).containsExactly(Preallocation.file(Path.of("2" + SegmentName.SUFFIX)));
+        assertThat(made).containsExactly(SegmentName.prepared(Path.of("2" + SegmentName.SUFFIX)));
         assertThat(supply.ready()).isEqualTo(2);
     }
 
@@ -66,7 +71,7 @@ class SegmentSupplyTest {
                 cycle -> folder.resolve(cycle + SegmentName.SUFFIX),
                 1,
                 1 << 20,
-                Preallocation.DISK,
+                Disk.REAL,
                 new SpareHandles(Path.of(".")),
                 background::add);
         lost.order(1);

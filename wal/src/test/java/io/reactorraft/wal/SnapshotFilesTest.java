@@ -58,7 +58,7 @@ class SnapshotFilesTest {
     @Test
     void whoStopsWaitingForTheEndLeavesNoThreadBehind() {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
-        GatedSyncer gate = new GatedSyncer();
+        GatedDisk gate = new GatedDisk();
         FileSnapshotStore store = open(SMALL, gate);
         gate.hold();
         store.save(snapshot(5), Flux.just(ByteBuffer.allocate(10))).subscribe(saved -> {}, closed -> {});
@@ -82,10 +82,7 @@ class SnapshotFilesTest {
     @Test
     void theContentIsSyncedBeforeItHasAName() {
         List<String> filesAtSync = new ArrayList<>();
-        FileSnapshotStore store = open(SMALL, channel -> {
-            filesAtSync.add(String.join(",", names()));
-            Syncer.DISK.sync(channel);
-        });
+        FileSnapshotStore store = open(SMALL, new BeforeSync(() -> filesAtSync.add(String.join(",", names()))));
 
         SnapshotMetadata saved = save(store, 5);
 
@@ -97,7 +94,7 @@ class SnapshotFilesTest {
     @Test
     void aLargeSnapshotIsSyncedAsItGoesAndNeverWholeInMemory() {
         AtomicInteger syncs = new AtomicInteger();
-        FileSnapshotStore store = open(SnapshotConfig.defaults(), channel -> syncs.incrementAndGet());
+        FileSnapshotStore store = open(SnapshotConfig.defaults(), new BeforeSync(syncs::incrementAndGet));
         byte[] mebibyte = new byte[1 << 20];
         int mebibytes = 200;
 
@@ -214,11 +211,11 @@ class SnapshotFilesTest {
     @Test
     void aFailedSyncEndsThatSnapshotAlone() {
         AtomicInteger syncs = new AtomicInteger();
-        FileSnapshotStore store = open(SMALL, channel -> {
+        FileSnapshotStore store = open(SMALL, new BeforeSync(() -> {
             if (syncs.incrementAndGet() == 1) {
                 throw new IOException("the disk is broken");
             }
-        });
+        }));
 
         assertThatThrownBy(() -> save(store, 5)).hasRootCauseMessage("the disk is broken");
         assertThat(names()).isEmpty();
@@ -270,7 +267,7 @@ class SnapshotFilesTest {
 
     @Test
     void questionsWaitInTheSameLine() {
-        GatedSyncer gate = new GatedSyncer();
+        GatedDisk gate = new GatedDisk();
         FileSnapshotStore store = open(SMALL.withMaxStreams(1).withMaxQueued(2), gate);
         gate.hold();
         Mono<SnapshotMetadata> saving = store.save(snapshot(5), content()).cache();
@@ -415,15 +412,11 @@ class SnapshotFilesTest {
     }
 
     private FileSnapshotStore open(SnapshotConfig config) {
-        return open(config, Syncer.DISK);
+        return open(config, Disk.REAL);
     }
 
-    private FileSnapshotStore open(SnapshotConfig config, SnapshotRoom.Disk disk) {
-        return open(new FileSnapshotStore(config, Syncer.DISK, disk));
-    }
-
-    private FileSnapshotStore open(SnapshotConfig config, Syncer syncer) {
-        return open(new FileSnapshotStore(config, syncer));
+    private FileSnapshotStore open(SnapshotConfig config, Disk disk) {
+        return open(new FileSnapshotStore(config, disk));
     }
 
     private FileSnapshotStore open(FileSnapshotStore store) {
@@ -433,7 +426,7 @@ class SnapshotFilesTest {
     }
 
     /** As large, and as full, as the test says. */
-    private static final class FakeDisk implements SnapshotRoom.Disk {
+    private static final class FakeDisk implements Disk {
         private final AtomicLong total = new AtomicLong(1L << 40);
         private final AtomicLong usable = new AtomicLong(1L << 40);
 

@@ -7,6 +7,8 @@ import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.SnapshotFileHead;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore.Owner;
+import io.reactorraft.testkit.InMemoryDisk;
+import io.reactorraft.testkit.InMemoryLogStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -57,7 +59,11 @@ class SnapshotGoldenTest {
 
     @Test
     void theGoldenFileIsWritten() throws IOException {
-        SnapshotWriter writer = new SnapshotWriter(directory, OWNER, METADATA, () -> {}, Syncer.DISK, 4 << 10);
+        SnapshotWriter writer = new SnapshotWriter(
+                new SnapshotRoom(directory, 0, Disk.REAL, new InMemoryLogStore(new InMemoryDisk())),
+                OWNER,
+                METADATA,
+                4 << 10);
         for (String buffer : BUFFERS) {
             writer.write(ByteBuffer.wrap(buffer.getBytes(StandardCharsets.UTF_8)));
         }

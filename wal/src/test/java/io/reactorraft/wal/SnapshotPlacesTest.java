@@ -34,7 +34,7 @@ class SnapshotPlacesTest {
     private FileSnapshotStore store;
 
     /** A disk that cancels the first snapshot when it is asked for room, which is in the midst of its opening. */
-    private final SnapshotRoom.Disk disk = new SnapshotRoom.Disk() {
+    private final Disk disk = new Disk() {
         @Override
         public long usableBytes(Path ofDirectory) {
             if (cancels.getAndSet(false)) {
@@ -55,7 +55,7 @@ class SnapshotPlacesTest {
     void open() {
         log = new ChronicleLogStore(Logs.SMALL);
         var owner = Objects.requireNonNull(log.open(directory, "c1", "n1").block(Logs.SOON));
-        store = new FileSnapshotStore(SnapshotConfig.defaults().withMaxStreams(1), Syncer.DISK, disk);
+        store = new FileSnapshotStore(SnapshotConfig.defaults().withMaxStreams(1), disk);
         store.open(directory, owner, log).block(Logs.SOON);
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore.Owner;
+import io.reactorraft.testkit.InMemoryDisk;
+import io.reactorraft.testkit.InMemoryLogStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,8 +30,9 @@ class SnapshotRestTest {
                 .setSnapshotId("0123456789abcdef")
                 .build();
         ByteBuffer mebibyte = ByteBuffer.allocate(1 << 20);
-        SnapshotWriter writer =
-                new SnapshotWriter(directory, owner, metadata, () -> {}, channel -> keepBusy(), 1 << 20);
+        Disk slow = new BeforeSync(SnapshotRestTest::keepBusy);
+        SnapshotRoom room = new SnapshotRoom(directory, 0, slow, new InMemoryLogStore(new InMemoryDisk()));
+        SnapshotWriter writer = new SnapshotWriter(room, owner, metadata, 1 << 20);
 
         writer.write(mebibyte);
         assertThat(writer.rest()).as("nothing has gone to the disk").isZero();
@@ -39,7 +42,7 @@ class SnapshotRestTest {
 
         assertThat(writer.rest()).isGreaterThanOrEqualTo(BUSY);
         assertThat(writer.rest()).as("once").isZero();
-        writer.discard();
+        writer.close();
     }
 
     private static void keepBusy() {

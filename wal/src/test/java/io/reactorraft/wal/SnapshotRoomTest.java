@@ -27,10 +27,9 @@ class SnapshotRoomTest {
 
     private final AtomicLong capacity = new AtomicLong(1L << 40);
     private final InMemoryLogStore log = new InMemoryLogStore(new InMemoryDisk());
-    private final FileSnapshotStore store =
-            new FileSnapshotStore(SnapshotConfig.defaults(), Syncer.DISK, new SmallDisk());
+    private final FileSnapshotStore store = new FileSnapshotStore(SnapshotConfig.defaults(), new SmallDisk());
 
-    private final class SmallDisk implements SnapshotRoom.Disk {
+    private final class SmallDisk implements Disk {
         @Override
         public long usableBytes(Path asked) throws IOException {
             return capacity.get() - usedBytes();

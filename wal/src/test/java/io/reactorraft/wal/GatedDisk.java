@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Syncs that a test counts, holds and breaks. */
-final class GatedSyncer implements Syncer {
+final class GatedDisk implements Disk {
     private final AtomicInteger syncs = new AtomicInteger();
     private final Semaphore waiting = new Semaphore(0);
     private final Semaphore gate = new Semaphore(0);
@@ -27,7 +27,7 @@ final class GatedSyncer implements Syncer {
         if (broken != null) {
             throw broken;
         }
-        Syncer.DISK.sync(flush);
+        Disk.REAL.sync(flush);
     }
 
     int syncs() {
