@@ -85,6 +85,8 @@ final class BugCampaign {
             add(trial.run(id, bug == null ? sources : sources.with(bug)));
         } catch (BugException | IOException broken) {
             fail(id + ": " + broken.getMessage());
+        } catch (RuntimeException broken) { // or the bugs after it would wait for another job
+            fail(id + ": " + broken);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             fail(id + ": was interrupted");

@@ -58,9 +58,14 @@ final class CoreSources {
                     .orElseThrow(() -> new BugException(bug.id() + ": there is no source " + changes.getToFile()));
             String before = patched.getOrDefault(path, "");
             try {
+                // The library fails if it looks for a change beyond the last line, and an earlier patch may have taken
+                // lines out.
                 List<String> lines =
-                        changes.getPatch().applyFuzzy(before.lines().toList(), 0);
-                patched.put(path, String.join("\n", lines) + "\n");
+                        (before + "\n".repeat(before.length())).lines().toList();
+                patched.put(
+                        path,
+                        String.join("\n", changes.getPatch().applyFuzzy(lines, 0))
+                                        .stripTrailing() + "\n");
             } catch (PatchFailedException moved) {
                 throw new BugException(bug.id() + ": does not fit " + path + " any more (make it anew): " + moved);
             }

@@ -29,6 +29,18 @@ class SeededBugsTest {
                 .isEmpty();
     }
 
+    /** C04 takes lines out of a file whose last lines the reference changes. */
+    @Test
+    void theReferenceFitsASourceThatABugHasShortened() throws Exception {
+        SeededBug shortening = SeededBug.readAll(PATCHES).stream()
+                .filter(bug -> bug.id().equals("C04"))
+                .findFirst()
+                .orElseThrow();
+        CoreSources broken = CoreSources.read(SOURCES).with(shortening);
+
+        assertThat(ReferenceCore.of(broken).digest()).isNotEqualTo(broken.digest());
+    }
+
     private static boolean compiles(CoreSources sources, SeededBug bug) {
         try {
             return CoreCompiler.compile(sources.with(bug)).containsKey("io.reactorraft.core.RaftCore");
