@@ -132,7 +132,7 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public Mono<Void> compact(String groupId, long upTo) {
-        return submit(groupId, group -> writer -> writer.compact(group, upTo));
+        return submit(groupId, group -> (Work.Slow) writer -> writer.compact(group, upTo));
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -56,7 +57,7 @@ public final class FileSnapshotStore implements SnapshotStore {
      *
      * @param thread does all work on files
      * @param done once the directory is read
-     * @param end closes all files, then ends the thread after its last task
+     * @param end ends the thread, which closes all files after its last task
      */
     private record Opened(Path root, SnapshotShelf shelf, Scheduler thread, Mono<Void> done, Mono<Void> end) {}
 
@@ -218,9 +219,10 @@ public final class FileSnapshotStore implements SnapshotStore {
     private <S extends AutoCloseable, T> Flux<T> stream(
             Opened store, Callable<S> open, Function<S, Publisher<T>> use, Function<S, Step> abort) {
         AtomicReference<@Nullable S> begun = new AtomicReference<>();
+        AtomicBoolean isAborted = new AtomicBoolean(); // a cancel may overtake the opening
         Mono<S> inTurn = run(store.thread, () -> {
                     checkOpen();
-                    if (streams.size() < config.maxStreams()) {
+                    if (!isAborted.get() && streams.size() < config.maxStreams()) {
                         S file = open.call();
                         streams.add(file);
                         begun.set(file);
@@ -229,6 +231,7 @@ public final class FileSnapshotStore implements SnapshotStore {
                 })
                 .repeatWhenEmpty(again -> again.concatMap(attempt -> Mono.delay(AGAIN)));
         Mono<Void> aborted = cleanUp(store, () -> {
+            isAborted.set(true);
             S file = begun.get();
             if (file != null) {
                 streams.remove(file);

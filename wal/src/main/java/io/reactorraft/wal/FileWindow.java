@@ -20,9 +20,7 @@ final class FileWindow {
     /** Room for records that are larger is kept up to this. */
     private static final int HELD = 4 << 20;
 
-    static final int PAGE = SegmentWriter.PAGE;
-
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PAGE).asReadOnlyBuffer();
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(SegmentWriter.PAGE);
 
     private ByteBuffer buffer = direct(STEP);
     private @Nullable FileChannel channel;
@@ -81,11 +79,11 @@ final class FileWindow {
 
     /** Whether there is a whole page, of nothing but zeros. */
     boolean isZeroPage(long offset) throws IOException {
-        if (!has(offset, PAGE)) {
+        if (!has(offset, ZEROS.capacity())) {
             return false;
         }
         int at = (int) (offset - start);
-        boolean zero = buffer.limit(at + PAGE).position(at).equals(ZEROS);
+        boolean zero = buffer.limit(at + ZEROS.capacity()).position(at).equals(ZEROS);
         buffer.clear();
         return zero;
     }

@@ -66,14 +66,14 @@ final class LogOpening {
         }
     }
 
-    /** Reads the log back into the groups and begins a segment after it. The lock is held. */
-    WalWriter open(Wiring wiring) {
+    /** Reads the log back into the groups and begins a segment after it. */
+    WalWriter open(Wiring wiring, DirectoryLock held) {
         try {
             LogDirectory directory = new LogDirectory(root);
             long began = System.nanoTime();
             Recovery.Result found = new Recovery(directory, owner, wiring.groups()).run();
             wiring.timer().readBack(System.nanoTime() - began);
-            return begin(directory, found, wiring);
+            return begin(directory, found, wiring, held);
         } catch (IOException e) {
             throw unwritable(e);
         }
@@ -82,7 +82,8 @@ final class LogOpening {
     /** What the writer is put together from; {@code reader} is told which files there are, and prepares new ones. */
     record Wiring(WalConfig config, Groups groups, SyncTimer timer, Disk disk, LogReader reader) {}
 
-    private WalWriter begin(LogDirectory directory, Recovery.Result found, Wiring wiring) throws IOException {
+    private WalWriter begin(LogDirectory directory, Recovery.Result found, Wiring wiring, DirectoryLock held)
+            throws IOException {
         if (found.tear() != null) {
             log.warn(
                     "{}; it was never acknowledged, so the log goes on after record {}",
@@ -113,6 +114,7 @@ final class LogOpening {
                 Files.delete(obsolete.path());
             }
             directory.tidy(cycle);
+            held.sign();
             return writer;
         } catch (IOException | RuntimeException | Error failed) {
             writer.abandon(failed);

@@ -84,9 +84,7 @@ final class OpenLog {
         LogOpening opening = new LogOpening(directory, owner);
         DirectoryLock held = opening.lock();
         lock = held;
-        WalWriter writer = opening.open(wiring);
-        held.sign();
-        return writer;
+        return opening.open(wiring, held);
     }
 
     private <T> Mono<T> failOnceReleased(Throwable failure) {

@@ -15,13 +15,7 @@ enum RecordType {
     /** A {@code SnapshotMetadata}. */
     SNAPSHOT_MARK(6);
 
-    private static final @Nullable RecordType[] BY_CODE = new @Nullable RecordType[7];
-
-    static {
-        for (RecordType type : values()) {
-            BY_CODE[type.code] = type;
-        }
-    }
+    private static final RecordType[] ALL = values();
 
     private final byte code;
 
@@ -35,6 +29,11 @@ enum RecordType {
 
     /** The type of a code; null where no version so far has used it. */
     static @Nullable RecordType of(byte code) {
-        return code >= 1 && code < BY_CODE.length ? BY_CODE[code] : null;
+        for (RecordType type : ALL) {
+            if (type.code == code) {
+                return type;
+            }
+        }
+        return null;
     }
 }

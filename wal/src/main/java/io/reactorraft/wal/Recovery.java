@@ -210,9 +210,6 @@ final class Recovery {
                     repair = new Repair(segment.path(), mended);
                     end = replayUpTo(limit, head, end);
                 }
-            }
-            segment = segment.endingAt(end);
-            if (limit == Long.MAX_VALUE) {
                 checkTail(segment, end);
             } else if (lastRecord < limit) {
                 String why = reader.endsClean()
@@ -222,6 +219,7 @@ final class Recovery {
                 blameTheHeadless(segment);
                 throw damaged(segment, reader.offset(), why);
             }
+            segment = segment.endingAt(end);
         }
         lastValidRecord = lastRecord;
         boolean idle = limit == Long.MAX_VALUE && lastRecord == head.lastRecord();

@@ -283,16 +283,12 @@ final class SegmentWriter implements AutoCloseable {
 
     /** The pages that were written, as Chronicle notes the end of the queue in the first page, too. At first, the whole file. */
     private void force() throws IOException {
-        FileChannel current = file;
-        MappedByteBuffer part = mapped;
-        if (current == null || part == null) {
-            return;
-        }
+        MappedByteBuffer part = Objects.requireNonNull(mapped);
         try {
             if (wasSynced) {
                 part.force((int) unsyncedFrom, (int) (Math.min(unsyncedTo, part.capacity()) - unsyncedFrom));
             } else {
-                current.force(true);
+                Objects.requireNonNull(file).force(true);
             }
         } catch (UncheckedIOException failed) {
             throw new IOException(path(cycle) + " cannot be synced: " + failed.getMessage(), failed);

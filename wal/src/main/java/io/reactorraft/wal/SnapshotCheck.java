@@ -21,14 +21,13 @@ public record SnapshotCheck(
         Path file,
         @Nullable SnapshotMetadata metadata,
         @Nullable String fault) {
-    private static final int CHUNK_BYTES = 1 << 20;
 
     /** All snapshot files of a data directory, oldest first; files that are still being written are none. */
     public static List<SnapshotCheck> all(Path dataDirectory) throws IOException {
         List<SnapshotCheck> checks = new ArrayList<>();
         for (Path file : LogDirectory.list(dataDirectory.resolve(SnapshotShelf.DIRECTORY), SnapshotName::isSnapshot)) {
             try {
-                checks.add(of(file, CHUNK_BYTES));
+                checks.add(of(file, SnapshotConfig.defaults().chunkBytes()));
             } catch (FileSystemException notSeen) {
                 checks.add(new SnapshotCheck(file, null, file + ":0 cannot be read: " + SystemErrors.explain(notSeen)));
             }

@@ -48,7 +48,6 @@ final class SnapshotShelf {
     private final LogStore marks;
     private final int chunkBytes;
     private final SnapshotRoom room;
-    private final SecureRandom random = new SecureRandom();
 
     /** Those whose heads were read, or that were written here. */
     private final List<SnapshotMetadata> held = new ArrayList<>();
@@ -121,7 +120,7 @@ final class SnapshotShelf {
             giveUpOlder(mark, missing);
         }
         room.check(expected);
-        String id = HexFormat.of().toHexDigits(random.nextLong());
+        String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
         return new SnapshotWriter(
                 room, owner, metadata.toBuilder().setSnapshotId(id).build(), chunkBytes);
     }

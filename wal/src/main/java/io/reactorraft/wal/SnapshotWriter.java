@@ -90,7 +90,7 @@ final class SnapshotWriter implements AutoCloseable {
         integer(SnapshotLayout.END);
         integer(checksum);
         SnapshotMetadata whole = metadata.toBuilder()
-                .setSizeBytes(contentBytes)
+                .setSizeBytes(contentBytes + SnapshotLayout.FRAME_BYTES) // with the end
                 .setCrc32C(checksum)
                 .build();
         checkAgainstSender(whole);
@@ -146,11 +146,9 @@ final class SnapshotWriter implements AutoCloseable {
             flush();
         }
         chunk.putInt(value);
-        contentBytes += Integer.BYTES;
     }
 
     private void bytes(ByteBuffer buffer) throws IOException {
-        contentBytes += buffer.remaining();
         int end = buffer.limit();
         while (buffer.position() < end) {
             if (!chunk.hasRemaining()) {
@@ -164,6 +162,7 @@ final class SnapshotWriter implements AutoCloseable {
     private void flush() throws IOException {
         chunk.flip();
         content.update(chunk.duplicate());
+        contentBytes += chunk.remaining();
         unsynced += chunk.remaining();
         while (chunk.hasRemaining()) {
             channel.write(chunk);

@@ -4,7 +4,7 @@ import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
+import reactor.core.publisher.MonoSink;
 
 /**
  * A thread of a store, which tells when its last task is done. Its queue has no lock, for which a node's loop would have to wait.
@@ -17,7 +17,6 @@ final class StoreThread extends ThreadPoolExecutor {
     /** An idle thread ends after so long, and the next task starts another. */
     private static final int IDLE_SECONDS = 60;
 
-    private final Sinks.Empty<Void> ended = Sinks.empty();
     private final AutoCloseable files;
 
     /** It closes {@code files} after its last task. */
@@ -33,18 +32,19 @@ final class StoreThread extends ThreadPoolExecutor {
 
     /** The first subscriber ends the thread. Completes when the tasks that wait are done, and the files are closed. */
     Mono<Void> end() {
-        return Mono.fromRunnable(() -> execute(this::shutdown)) // as a task, so that this thread closes them
-                .then(ended.asMono())
-                .cache();
+        return Mono.<Void>create(ended -> execute(() -> finish(ended))).cache();
     }
 
-    @Override
-    protected void terminated() {
-        try {
-            files.close();
-            ended.tryEmitEmpty();
+    private void finish(MonoSink<Void> ended) {
+        shutdown();
+        try (files) {
+            Runnable task;
+            while ((task = getQueue().poll()) != null) {
+                task.run();
+            }
         } catch (Exception | Error failed) {
-            ended.tryEmitError(failed);
+            ended.error(failed);
         }
+        ended.success(); // without effect after an error
     }
 }

@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The log's own thread: takes all that waits, writes it, syncs once, and tells everybody; what comes in the meantime is
+ * The log's own thread: takes all that waits, writes it, syncs once, and tells everybody; what comes during the sync is
  * the next batch (group commit).
  *
  * <p>The first failure of a write or a sync is the last: what reached the disk is unknown from there on, so all that waits
@@ -158,7 +158,9 @@ final class WalThread {
         Work work = take(writer);
         for (int taken = 1; work != null && work != close; taken++) {
             write(writer, work);
-            work = taken < MAX_BATCH ? queue.poll() : null;
+            Work next = queue.peek();
+            boolean joins = taken < MAX_BATCH && next != null && !(next.write() instanceof Work.Slow);
+            work = joins ? queue.poll() : null;
         }
         finish(writer);
         return work == close;
@@ -178,10 +180,12 @@ final class WalThread {
 
     /** Makes what was written durable and shows it, then keeps the promises, in order. */
     private void finish(WalWriter writer) throws IOException {
-        writer.commit();
-        batch.forEach(work -> work.end(null));
-        batch.clear();
-        writer.touchNext();
+        if (!batch.isEmpty()) { // after refusals alone, the disk may have no room for a page that is touched
+            writer.commit();
+            batch.forEach(work -> work.end(null));
+            batch.clear();
+            writer.touchNext();
+        }
         if (Thread.interrupted()) {
             log.warn("{} was interrupted by a subscriber, and goes on", name); // an interrupt would close its files
         }

@@ -29,6 +29,9 @@ final class Work {
         void to(WalWriter writer) throws IOException;
     }
 
+    /** It begins a batch, so that the promises before it do not wait for it. */
+    interface Slow extends Write {}
+
     /** {@code waiting} counts what is taken and not done. */
     Work(AtomicInteger waiting, Write write) {
         this.waiting = waiting;

@@ -11,6 +11,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.spi.Metric;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,6 +138,42 @@ class GroupCommitTest {
         Path killed = Logs.copy(other, directory.resolve("killed"));
         Logs.close(unsynced);
         assertThat(Logs.lastIndex(Logs.recover(killed))).isEqualTo(60);
+    }
+
+    @Test
+    void aChangeThatComesWithItsCommitIndexIsSyncedEvenIfEntriesAreNot() {
+        ChronicleLogStore unsynced = Logs.open(directory.resolve("unsynced"), Logs.SMALL.withSyncEntries(false), disk);
+        unsynced.append(Logs.GROUP, Logs.hardState(1, "n1", 0), List.of()).block(Logs.SOON);
+        Entry change = Logs.entry(1, 10).toBuilder()
+                .setType(EntryType.ENTRY_CONF_CHANGE_V2)
+                .build();
+        int before = disk.syncs();
+
+        unsynced.append(Logs.GROUP, Logs.hardState(1, "n1", 1), List.of(change)).block(Logs.SOON);
+
+        assertThat(disk.syncs()).isEqualTo(before + 1);
+        Logs.close(unsynced);
+    }
+
+    @Test
+    void aPromiseDoesNotWaitForACompactionThatComesAfterIt() throws IOException {
+        Logs.append(store, Logs.entries(1, 600, 1_000));
+        store.mark(Logs.GROUP, Logs.snapshot(Logs.GROUP, 600)).block(Logs.SOON);
+        Path oldest = Logs.segments(directory).get(0);
+        disk.hold();
+        append(601);
+        disk.awaitSync();
+        Mono<Boolean> wasStillThere =
+                append(602).then(Mono.fromCallable(() -> Files.exists(oldest))).cache();
+        wasStillThere.subscribe();
+
+        StepVerifier.create(store.compact(Logs.GROUP, 600))
+                .then(disk::release)
+                .expectComplete()
+                .verify(Logs.SOON);
+
+        assertThat(wasStillThere.block(Logs.SOON)).isTrue();
+        assertThat(oldest).doesNotExist();
     }
 
     @Test
