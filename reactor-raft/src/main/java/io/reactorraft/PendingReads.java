@@ -163,7 +163,11 @@ final class PendingReads implements RunLoop.Turn {
             round = null;
         }
         boolean room = applier.readsHeld() < node.config().maxPendingReads();
-        if (round == null && room && !waiting.isEmpty() && !core.leaderId().isEmpty()) {
+        if (round == null
+                && room
+                && !isKeptApart
+                && !waiting.isEmpty()
+                && !core.leaderId().isEmpty()) {
             ask(core, new ArrayList<>(waiting));
         }
         lease.update(core.term(), core.lease(), core.promiseNanos()); // the turn's heartbeats are about to leave
@@ -180,9 +184,11 @@ final class PendingReads implements RunLoop.Turn {
             waiting.addAll(asked.reads);
             round = null;
         }
-        handedOver.stream().filter(batch -> batch.index() > committed).forEach(batch -> waiting.addAll(batch.reads()));
+        handedOver.stream()
+                .filter(batch -> batch.index() > committed)
+                .forEach(batch -> batch.reads().forEach(read -> read.fail(keptApart())));
         waiting.forEach(read -> read.fail(keptApart()));
-        waiting.clear();
+        waiting.removeIf(read -> !read.isPatient()); // the node may yet be elected, or find a leader with its history
     }
 
     private static RaftException keptApart() {

@@ -42,6 +42,37 @@ class TwoHistoriesTest {
         assertIsApart(cluster, "n2", List.of("a", "b", "c"));
     }
 
+    /** The operator decides for its history: the others get back what they had before they went their own way. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void aNodeThatStartedApartIsReadyOnceItsHistoryIsTheGroups(long seed) {
+        VirtualCluster cluster = new VirtualCluster(seed, 3).started();
+        write(cluster, "a", "n1", "n2", "n3");
+        cluster.kill("n1");
+        Runnable copy = cluster.log("n3").copied();
+        write(cluster, "b", "n2", "n3");
+        cluster.kill("n2");
+        cluster.kill("n3");
+        copy.run();
+        cluster.start("n1");
+        cluster.start("n3");
+        write(cluster, "d", "n1", "n3");
+        cluster.start("n2");
+        Told<String> ready = Told.of(cluster.node("n2").ready().thenReturn("ready"));
+        cluster.pass(SECOND);
+        assertIsApart(cluster, "n2", List.of("a", "b"));
+
+        cluster.kill("n1");
+        cluster.kill("n3");
+        copy.run();
+        cluster.start("n3");
+        cluster.pass(SECOND.multipliedBy(10));
+        write(cluster, "e", "n2", "n3");
+
+        assertThat(cluster.applied("n2")).containsExactly("a", "b", "e");
+        assertThat(ready.value()).isEqualTo("ready");
+    }
+
     /** A clone of n3 took part while its original was off. The original comes back, and does not know what the clone acknowledged. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
