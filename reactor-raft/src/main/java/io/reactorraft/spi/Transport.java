@@ -59,6 +59,11 @@ public interface Transport {
         return null;
     }
 
+    /** The size of the largest message that arrives, as protobuf. A node keeps its appends below it. By default there is no limit. */
+    default long maxMessageBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Receives what is sent to the group until disposed of. One receiver a group. */
     Disposable join(String groupId, Receiver receiver);
 

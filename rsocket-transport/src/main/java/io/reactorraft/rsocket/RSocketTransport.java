@@ -133,6 +133,12 @@ public final class RSocketTransport implements Transport {
         return started == null ? null : started.loopThread();
     }
 
+    /** A message waits for the socket as a whole, so it may take only a part of what a connection holds. */
+    @Override
+    public long maxMessageBytes() {
+        return Math.min(config.maxMessageBytes(), FrameConnection.MAX_BACKLOG_BYTES / 2);
+    }
+
     @Override
     public Disposable join(String groupId, Receiver receiver) {
         Disposable joined = groups.join(groupId, receiver);

@@ -57,6 +57,7 @@ final class MemoryNetwork {
     private final Map<String, Long> namings = new HashMap<>();
     final List<String> closed = new ArrayList<>();
     private Predicate<Message> lost = message -> false;
+    private long maxMessageBytes = Long.MAX_VALUE;
     private @Nullable String readsOnly;
     private @Nullable String failing;
     private @Nullable String hanging;
@@ -83,6 +84,12 @@ final class MemoryNetwork {
     /** Such messages do not arrive. */
     void lose(Predicate<Message> messages) {
         lost = messages;
+    }
+
+    /** Larger messages do not arrive, and transports say so. */
+    void carryAtMost(long bytes) {
+        maxMessageBytes = bytes;
+        lose(message -> message.getSerializedSize() > bytes);
     }
 
     /** This step of a start fails: {@code probe} or {@code start}. */
@@ -304,6 +311,11 @@ final class MemoryNetwork {
             if (!other.equals(id) && here != null && there != null && connected(id, other)) {
                 shakeHands(id, here, other, there);
             }
+        }
+
+        @Override
+        public long maxMessageBytes() {
+            return maxMessageBytes;
         }
 
         @Override

@@ -32,6 +32,35 @@ class ProposalBudgetTest {
     }
 
     @Test
+    void theLargestLimitOfBytesIsNoLimit() {
+        VirtualCluster cluster = new VirtualCluster(1, 3)
+                .config(RaftConfig.defaults().withMaxPendingBytes(Long.MAX_VALUE))
+                .started();
+
+        Told<Applied<Long>> written = Told.of(cluster.node(cluster.leader()).propose("one"));
+
+        assertThat(written.after(cluster).value().index()).isPositive();
+    }
+
+    @Test
+    void aFollowerCatchesUpThoughAFullAppendWouldBeTooLargeForTheTransport() {
+        VirtualCluster cluster = new VirtualCluster(1, 3);
+        cluster.network.carryAtMost(2_000);
+        String follower = cluster.started().follower();
+        cluster.kill(follower);
+        for (int i = 0; i < 50; i++) {
+            Told.of(cluster.node(cluster.leader()).propose("x".repeat(100)))
+                    .after(cluster)
+                    .value();
+        }
+
+        cluster.start(follower);
+        cluster.pass(Duration.ofSeconds(5));
+
+        assertThat(cluster.applied(follower)).hasSize(50);
+    }
+
+    @Test
     void whatWaitsAtTheLeaderForItsOwnSubscribersKeepsNoOtherMemberFromWriting() {
         VirtualCluster cluster = new VirtualCluster(155, 3)
                 .config(RaftConfig.defaults().withMaxPendingProposals(2))
