@@ -232,7 +232,9 @@ final class SnapshotTaker {
                         settings.config().electionTimeout())))
                 .flatMap(captured -> save(captured, mine))
                 .takeUntilOther(mine.givenUp.asMono());
-        work.update(saved.doFinally(end -> {
+        Disposable.Swap own = Disposables.swap();
+        work.update(own); // first: this snapshot may end, and the next one begin, before subscribe returns
+        own.update(saved.doFinally(end -> {
                     ended(mine);
                     mine.told.tryEmitError(
                             new RaftException.Stopped("the node stopped before its snapshot was taken", null));

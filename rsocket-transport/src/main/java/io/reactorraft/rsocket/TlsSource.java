@@ -35,7 +35,10 @@ interface TlsSource extends Reloaded.Source<TlsSource.Contexts> {
 
             @Override
             public Contexts make() throws IOException {
-                Credentials own = Credentials.read(files);
+                return make(Credentials.read(files));
+            }
+
+            private Contexts make(Credentials own) throws IOException {
                 X509Certificate[] chain = own.chain().toArray(X509Certificate[]::new);
                 return contexts(
                         SslContextBuilder.forServer(own.key(), chain),
@@ -45,8 +48,9 @@ interface TlsSource extends Reloaded.Source<TlsSource.Contexts> {
 
             @Override
             public Contexts makeAnew() throws IOException {
-                Credentials.read(files).requireValid();
-                return make();
+                Credentials own = Credentials.read(files); // once, as the files may be replaced meanwhile
+                own.requireValid();
+                return make(own);
             }
 
             @Override
