@@ -32,6 +32,20 @@ class PreVoteTest {
     }
 
     @Test
+    void whoAsksAgainCountsNoAnswerOfTheRoundBefore() {
+        Cluster cluster = Cluster.of(5, config -> config.preVote(true).checkQuorum(false));
+        for (String heard : List.of("n2", "n3")) {
+            cluster.heal();
+            cluster.lose(message ->
+                    message.getTo().equals("n1") && !message.getFrom().equals(heard));
+            cluster.node(1).raw().campaign();
+            cluster.settle();
+        }
+        assertThat(cluster.node(1).raw().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
+        assertThat(cluster.node(1).raw().term()).isZero();
+    }
+
+    @Test
     void whoWouldWinCampaigns() {
         Cluster cluster = cluster();
         cluster.elect(1);
