@@ -13,7 +13,8 @@ import io.reactorraft.replicated.OtherStateException;
 record ApplierHalt(String name, long index, String part, Throwable cause) {
 
     static ApplierHalt at(String name, Entry entry, Throwable cause) {
-        return new ApplierHalt(name, entry.getIndex(), EntryApplication.partOf(entry), cause);
+        String part = EntryApplication.payloadOf(entry).getPart();
+        return new ApplierHalt(name, entry.getIndex(), part, cause);
     }
 
     /** Whether passing over this index may help. */

@@ -1,7 +1,6 @@
 package io.reactorraft;
 
 import io.reactorraft.proto.Payload;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -29,12 +28,7 @@ final class EarlyCommands {
                 && (leaderId.equals(node.settings().id()) || !rules.knows(leaderId, part)); // or it looks itself
     }
 
-    /** For how long such a command waits. */
-    Duration patience() {
-        return node.config().electionTimeout().multipliedBy(2);
-    }
-
-    /** What it is told after that. */
+    /** What it is told once it has waited for too long. */
     RaftException.Overloaded refusal(Payload command) {
         String part = command.getPart();
         List<String> lacking = rules.knowNoLater(part, 0);

@@ -52,13 +52,8 @@ final class EntryApplication<R> {
      * its session is told so, and the rest of its stream is not applied.
      */
     void passOver(Entry entry) {
-        Payload payload;
-        try {
-            payload = read(entry);
-        } catch (InvalidProtocolBufferException garbled) {
-            return; // it belongs to no session that could ask again
-        }
-        if (entry.getType() != EntryType.ENTRY_NORMAL || !isCommand(payload)) {
+        Payload payload = payloadOf(entry);
+        if (!isCommand(payload)) {
             return;
         }
         long session = payload.getSessionId();
@@ -81,25 +76,19 @@ final class EntryApplication<R> {
         return name.isEmpty() ? "the state machine" : "the state machine of the part '" + name + "'";
     }
 
-    /** The part that the entry is for; empty: for none. */
-    static String partOf(Entry entry) {
-        try {
-            return entry.getType() == EntryType.ENTRY_NORMAL ? read(entry).getPart() : "";
-        } catch (InvalidProtocolBufferException garbled) {
-            return "";
-        }
-    }
-
     /** Reads the payload of an entry that has data. */
     static Payload read(Entry entry) throws InvalidProtocolBufferException {
         CodedInputStream in = entry.getData().newCodedInput();
         in.enableAliasing(true); // the command is a view of the entry, not a copy
+        return Payload.parser().parseFrom(in);
+    }
+
+    /** The same for any entry. A change of the configuration, or an entry that cannot be read, has the empty payload. */
+    static Payload payloadOf(Entry entry) {
         try {
-            return Payload.parseFrom(in);
+            return entry.getType() == EntryType.ENTRY_NORMAL ? read(entry) : Payload.getDefaultInstance();
         } catch (InvalidProtocolBufferException garbled) {
-            throw garbled;
-        } catch (java.io.IOException impossible) {
-            throw new AssertionError("the entry is in memory", impossible);
+            return Payload.getDefaultInstance();
         }
     }
 
@@ -114,15 +103,8 @@ final class EntryApplication<R> {
     }
 
     private static long skippedBy(Entry entry, Payload.Kind kind) {
-        if (entry.getType() != EntryType.ENTRY_NORMAL) {
-            return 0;
-        }
-        try {
-            Payload payload = read(entry);
-            return payload.getKind() == kind ? payload.getSkippedIndex() : 0;
-        } catch (InvalidProtocolBufferException notOurs) {
-            return 0; // the applier will come to it
-        }
+        Payload payload = payloadOf(entry);
+        return payload.getKind() == kind ? payload.getSkippedIndex() : 0;
     }
 
     private void applyPayload(Entry entry, Payload payload) throws InvalidProtocolBufferException {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
-import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.PayloadList;
 import io.reactorraft.spi.Transport.NotSentException;
@@ -33,11 +32,6 @@ final class Forwarding<R> {
         this.node = node;
         this.members = members;
         this.machines = machines;
-    }
-
-    /** The members that this node knows. */
-    MemberList members() {
-        return MemberList.newBuilder().addAllMembers(members.roster().all()).build();
     }
 
     /** Asks {@code leader}. The proposal gets its outcome, or {@code notTaken} gets it back if it was certainly not appended. */
@@ -75,10 +69,9 @@ final class Forwarding<R> {
     private void settle(PendingProposal<R> proposal, ByteBuffer bytes, Consumer<PendingProposal<R>> notTaken) {
         try {
             ForwardReply reply = ForwardReply.parseFrom(bytes);
-            boolean applied = reply.getOutcome() == ForwardReply.Outcome.APPLIED;
             if (proposal.drafts().size() > 1) {
-                reply.getAppliedList().forEach(each -> next(proposal, each));
-            } else if (applied) {
+                reply.getAppliedList().forEach(each -> applied(proposal, each));
+            } else if (reply.getOutcome() == ForwardReply.Outcome.APPLIED) {
                 applied(proposal, reply);
             }
             switch (reply.getOutcome()) {
@@ -98,15 +91,11 @@ final class Forwarding<R> {
         }
     }
 
-    private void next(PendingProposal<R> proposal, ForwardReply each) {
-        if (each.getOutcome() == ForwardReply.Outcome.APPLIED) {
-            applied(proposal, each);
-        } else {
-            proposal.fail(failure(each, members));
-        }
-    }
-
     private void applied(PendingProposal<R> proposal, ForwardReply reply) {
+        if (reply.getOutcome() != ForwardReply.Outcome.APPLIED) {
+            proposal.fail(failure(reply, members));
+            return;
+        }
         proposal.applied(
                 reply.getTerm(),
                 reply.getIndex(),

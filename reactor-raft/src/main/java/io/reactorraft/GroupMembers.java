@@ -12,13 +12,13 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** A node's part in who belongs to its group: it asks to be let in, and changes the members where it leads. */
-final class GroupMembers<R> {
+final class GroupMembers {
     private final NodeContext node;
     private final NodeSettings settings;
     private final MemberDirectory directory;
     private final Departure departure;
     private final MembershipClient client;
-    private final MembershipChanges<R> changes;
+    private final MembershipChanges changes;
     private final OwnAddress ownAddress;
     private final Disposable.Swap joining = Disposables.swap();
     private volatile boolean isToJoin;
@@ -29,15 +29,19 @@ final class GroupMembers<R> {
             MemberDirectory directory,
             LeadershipBroadcaster broadcaster,
             PeerWatch peerWatch,
-            PendingProposals<R> proposals,
+            PendingProposals<?> proposals,
             LeadershipHandover handover) {
         this.node = node;
         this.settings = node.settings();
         this.directory = directory;
         this.departure = peerWatch.departure();
         this.client = new MembershipClient(node, directory, broadcaster, peerWatch, this::changeMembers);
-        this.changes = new MembershipChanges<>(
-                settings, proposals, directory, handover, node.threads().wallClock());
+        this.changes = new MembershipChanges(
+                settings,
+                proposals::proposeOwn,
+                directory,
+                handover,
+                node.threads().wallClock());
         this.ownAddress = new OwnAddress(node, directory, client);
     }
 

@@ -46,7 +46,7 @@ final class KnownRules {
         if (known <= inForce) {
             return inForce; // as always, unless members are being upgraded: nobody need be asked
         }
-        return Math.max(inForce, Math.min(known, leastOfOthers(Standing::getRulesVersion)));
+        return Math.max(inForce, Math.min(known, leastOfOthers(Standing::getRulesVersion, 0)));
     }
 
     /** Parts that every member knows, in the latest version that all know, if that is not in force yet. */
@@ -56,7 +56,8 @@ final class KnownRules {
         for (Part own : state.machines().known()) {
             int now = inForce.getOrDefault(own.getName(), 0);
             if (own.getVersion() > now) { // only then need anybody be asked
-                int known = Math.min(own.getVersion(), leastOfOthers(each -> versionOf(own.getName(), each)));
+                int ofOthers = leastOfOthers(each -> versionOf(own.getName(), each.getPartsList()), 0);
+                int known = Math.min(own.getVersion(), ofOthers);
                 if (known > now) {
                     news.add(own.toBuilder().setVersion(known).build());
                 }
@@ -65,9 +66,9 @@ final class KnownRules {
         return news;
     }
 
-    /** The latest version of the part that this member knows; 0: it has not said that it knows the part. */
-    private static int versionOf(String part, Standing standing) {
-        return standing.getPartsList().stream()
+    /** The latest version of the part among those that a member knows; 0: it does not know the part. */
+    private static int versionOf(String part, List<Part> known) {
+        return known.stream()
                 .filter(each -> each.getName().equals(part))
                 .mapToInt(Part::getVersion)
                 .findFirst()
@@ -76,7 +77,7 @@ final class KnownRules {
 
     /** Ids of the members that know no later version of the part than this one, or cannot be asked. */
     List<String> knowNoLater(String part, int version) {
-        Map<String, Integer> told = told(standing -> versionOf(part, standing));
+        Map<String, Integer> told = told(standing -> versionOf(part, standing.getPartsList()));
         told.put(node.settings().id(), latest(part));
         return members.roster().members().keySet().stream()
                 .filter(id -> told.getOrDefault(id, 0) <= version)
@@ -86,11 +87,7 @@ final class KnownRules {
 
     /** The latest version of the part that this node knows; 0: it was built without the part. */
     private int latest(String part) {
-        return state.machines().known().stream()
-                .filter(each -> each.getName().equals(part))
-                .mapToInt(Part::getVersion)
-                .findFirst()
-                .orElse(0);
+        return versionOf(part, state.machines().known());
     }
 
     /** All parts, as people are shown them. */
@@ -109,17 +106,17 @@ final class KnownRules {
 
     /** Whether this member has said that it knows the part. */
     boolean knows(String memberId, String part) {
-        return told(standing -> versionOf(part, standing)).getOrDefault(memberId, 0) > 0;
+        return told(standing -> versionOf(part, standing.getPartsList())).getOrDefault(memberId, 0) > 0;
     }
 
     /** Whether every member knows {@code TIME} entries. A member of commit {@code 20b1e42} would halt in front of them. */
     boolean setsTimeBack() {
-        return leastOfOthers(Standing::getRuntimeVersion) >= SETS_TIME_BACK;
+        return leastOfOthers(Standing::getRuntimeVersion, 0) >= SETS_TIME_BACK;
     }
 
     /** Whether every member knows commands whose effect stands without a result. Others would halt in front of them. */
     boolean letsCommandsStand() {
-        return leastOfOthers(Standing::getRuntimeVersion) >= UNDOES;
+        return leastOfOthers(Standing::getRuntimeVersion, 0) >= UNDOES;
     }
 
     /**
@@ -129,10 +126,7 @@ final class KnownRules {
     boolean undoes() {
         boolean wasAgreed = state.runtime().takesCommands()
                 || state.runtime().parts().values().stream().anyMatch(version -> version > 0);
-        Map<String, Integer> told = told(Standing::getRuntimeVersion);
-        return members.roster().members().keySet().stream()
-                .filter(id -> !id.equals(node.settings().id()))
-                .allMatch(id -> told.getOrDefault(id, wasAgreed ? UNDOES : 0) >= UNDOES);
+        return leastOfOthers(Standing::getRuntimeVersion, wasAgreed ? UNDOES : 0) >= UNDOES;
     }
 
     /** A member that says it has gone on after the entry at this index, so that only some fail on it; null: none says so. */
@@ -173,11 +167,11 @@ final class KnownRules {
     }
 
     /** The lowest version that another member says it knows. */
-    private int leastOfOthers(ToIntFunction<Standing> version) {
+    private int leastOfOthers(ToIntFunction<Standing> version, int ifUntold) {
         Map<String, Integer> told = told(version);
         return members.roster().members().keySet().stream()
                 .filter(id -> !id.equals(node.settings().id()))
-                .mapToInt(id -> told.getOrDefault(id, 0))
+                .mapToInt(id -> told.getOrDefault(id, ifUntold))
                 .min()
                 .orElse(Integer.MAX_VALUE);
     }

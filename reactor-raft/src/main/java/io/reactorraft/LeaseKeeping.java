@@ -1,9 +1,7 @@
 package io.reactorraft;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.SharedSettings;
 import java.time.Duration;
@@ -54,12 +52,7 @@ final class LeaseKeeping {
     }
 
     private static boolean isSetting(Entry entry) {
-        try {
-            return entry.getType() == EntryType.ENTRY_NORMAL
-                    && EntryApplication.read(entry).getKind() == Payload.Kind.SETTING;
-        } catch (InvalidProtocolBufferException garbled) {
-            return false; // it has no effect
-        }
+        return EntryApplication.payloadOf(entry).getKind() == Payload.Kind.SETTING;
     }
 
     private void forgotNothing(RawNode core) {

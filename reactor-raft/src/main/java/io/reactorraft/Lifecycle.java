@@ -256,10 +256,7 @@ final class Lifecycle {
             watch.dispose();
             tellOfTheEnd();
         });
-        signals.end(() -> {
-            threads.disposeWorkers();
-            threads.disposeSignals();
-        });
+        signals.end(threads.owned()::dispose);
     }
 
     /** Has an effect once. */

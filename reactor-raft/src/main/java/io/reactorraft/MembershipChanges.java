@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ import reactor.core.publisher.MonoSink;
  *
  * <p><b>Threads.</b> Loop only.
  */
-final class MembershipChanges<R> {
+final class MembershipChanges {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);
 
     /** Requests that wait; more are told to come back. */
@@ -53,7 +54,7 @@ final class MembershipChanges<R> {
     static final long CAUGHT_UP_ENTRIES = 1_000;
 
     private final NodeSettings settings;
-    private final LocalProposals<R> proposals;
+    private final OwnEntries proposals;
     private final MemberDirectory directory;
     private final LeadershipHandover handover;
     private final InstantSource clock;
@@ -88,9 +89,14 @@ final class MembershipChanges<R> {
         }
     }
 
+    /** See {@link PendingProposals#proposeOwn}. */
+    interface OwnEntries {
+        void propose(Payload entry, long limitNanos, BiConsumer<Long, @Nullable RaftException> then);
+    }
+
     MembershipChanges(
             NodeSettings settings,
-            LocalProposals<R> proposals,
+            OwnEntries proposals,
             MemberDirectory directory,
             LeadershipHandover handover,
             InstantSource clock) {
@@ -254,7 +260,7 @@ final class MembershipChanges<R> {
                 .setKind(Payload.Kind.TARGET)
                 .setBody(target.toByteString())
                 .build();
-        proposals.proposeHere(payload, limitNanos, (index, failure) -> {
+        proposals.propose(payload, limitNanos, (index, failure) -> {
             targetIndex = index; // 0 after a failure
             then.accept(failure);
         });

@@ -22,7 +22,7 @@ record NodeParts<C, R>(
         LeadershipTransfer transfer,
         NodeStatus status,
         PeerWatch peers,
-        GroupMembers<R> members,
+        GroupMembers members,
         LastWork lastWork) {
 
     static <C, R> NodeParts<C, R> of(NodeContext node, Machines<C, R> machines) {
@@ -58,7 +58,7 @@ record NodeParts<C, R>(
                 new LeadershipTransfer(node, directory, leadership, handover),
                 status,
                 peers,
-                new GroupMembers<>(node, directory, leadership, peers, proposals, handover),
+                new GroupMembers(node, directory, leadership, peers, proposals, handover),
                 new LastWork(node));
     }
 }

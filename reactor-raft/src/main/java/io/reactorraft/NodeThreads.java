@@ -5,6 +5,8 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -16,8 +18,7 @@ import reactor.core.scheduler.Schedulers;
  * @param apply runs the state machine; may be blocked
  * @param signals runs subscribers
  * @param timers runs time limits; must go on while loop, apply or signals are blocked
- * @param ownsWorkers whether loop and apply end with the node
- * @param ownsSignals whether signals end with the node
+ * @param owned ends those of them that end with the node
  * @param wallClock the leader's clock for {@link Committed#time}
  * @param nanoTime the monotonic clock for time limits
  * @param seed of randomised election timeouts
@@ -27,8 +28,7 @@ record NodeThreads(
         Scheduler apply,
         Scheduler signals,
         Scheduler timers,
-        boolean ownsWorkers,
-        boolean ownsSignals,
+        Disposable owned,
         InstantSource wallClock,
         LongSupplier nanoTime,
         long seed) {
@@ -45,13 +45,13 @@ record NodeThreads(
             apply = new NodeThread("raft-apply-" + id, true);
             tell = signals == null ? new NodeThread("raft-signal-" + id, false) : signals;
         }
+        Scheduler loop = new LoopThread(new NodeThread("raft-loop-" + id, false), transport::loopThread);
         return new NodeThreads(
-                new LoopThread(new NodeThread("raft-loop-" + id, false), transport::loopThread),
+                loop,
                 apply,
                 tell,
                 Schedulers.parallel(),
-                true,
-                signals == null,
+                signals == null ? Disposables.composite(loop, apply, tell) : Disposables.composite(loop, apply),
                 InstantSource.system(),
                 System::nanoTime,
                 new java.security.SecureRandom().nextLong());
@@ -64,25 +64,9 @@ record NodeThreads(
                 wrapper.apply(apply),
                 wrapper.apply(signals),
                 wrapper.apply(timers),
-                ownsWorkers,
-                ownsSignals,
+                owned,
                 wallClock,
                 nanoTime,
                 seed);
-    }
-
-    /** Ends the loop's and the apply thread. Signals go on, to tell how the node ended. */
-    void disposeWorkers() {
-        if (ownsWorkers) {
-            loop.dispose();
-            apply.dispose();
-        }
-    }
-
-    /** Ends the thread that signals, if it is this node's own. */
-    void disposeSignals() {
-        if (ownsSignals) {
-            signals.dispose();
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.MemberRequest;
 import io.reactorraft.proto.Payload;
+import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport.NotSentException;
 import java.nio.ByteBuffer;
@@ -103,10 +104,11 @@ final class PeerRequests<R> {
             return rejected(objection);
         }
         long limit = Math.min(node.config().requestTimeout().toNanos(), limitNanos);
-        return answerOf(parts.members()
-                .changeMembers(request, limit)
-                .then(Mono.fromSupplier(() ->
-                        done().setMembers(proposals.forwarding().members()).build())));
+        return answerOf(parts.members().changeMembers(request, limit).then(Mono.fromSupplier(() -> {
+            Roster roster = parts.directory().roster();
+            return done().setMembers(MemberList.newBuilder().addAllMembers(roster.all()))
+                    .build();
+        })));
     }
 
     private static Mono<ByteBuffer> answerOf(Mono<ForwardReply> work) {
@@ -206,7 +208,7 @@ final class PeerRequests<R> {
         public void appliedLate(long index) {
             if (drafts.get(0).getKind() == Payload.Kind.SESSION_OPEN) {
                 long limit = node.config().requestTimeout().toNanos();
-                proposals.proposeHere(LocalSession.closing(index), limit, (closedAt, failure) -> {});
+                proposals.proposeOwn(LocalSession.closing(index), limit, (closedAt, failure) -> {});
             }
         }
 
@@ -246,11 +248,7 @@ final class PeerRequests<R> {
     }
 
     private static Mono<ByteBuffer> rejected(String reason) {
-        return Mono.just(bytes(ForwardReply.newBuilder()
-                .setOutcome(ForwardReply.Outcome.REJECTED)
-                .setReason(reason)
-                .setRefusal(Forwarding.NOT_APPENDED)
-                .build()));
+        return Mono.just(bytes(Forwarding.failedReply(RaftException.Rejected.notAppended(reason))));
     }
 
     private static ByteBuffer bytes(ForwardReply reply) {

@@ -38,7 +38,7 @@ final class PendingProposal<R> {
         void failed(RaftException failure);
 
         /** The subscriber left before anything was appended. */
-        void withdrawn();
+        default void withdrawn() {}
 
         /** An entry was applied after its time was over, which was told as its outcome. */
         default void appliedLate(long index) {}

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.util.concurrent.Queues;
 
@@ -27,7 +29,7 @@ import reactor.util.concurrent.Queues;
  *
  * <p><b>Threads.</b> Any thread submits, and asks whether all is {@link #drained}. The loop does the rest.
  */
-final class PendingProposals<R> implements RunLoop.Turn, LocalProposals<R> {
+final class PendingProposals<R> implements RunLoop.Turn {
 
     /** Proposals appended in one turn; the rest wait for the next. */
     static final int MAX_BATCH = 4_096;
@@ -97,14 +99,24 @@ final class PendingProposals<R> implements RunLoop.Turn, LocalProposals<R> {
         node.loop().wake();
     }
 
-    @Override
-    public void proposeHere(List<Payload> drafts, long limitNanos, PendingProposal.Outcome<R> outcome) {
+    /** Proposes entries that are refused if this node does not lead: they are never handed to another member. */
+    void proposeHere(List<Payload> drafts, long limitNanos, PendingProposal.Outcome<R> outcome) {
         submit(new PendingProposal<>(drafts, node.nanoTime() + limitNanos, true, outcome));
     }
 
-    @Override
-    public void onLoop(Runnable work) {
-        node.loop().post(core -> work.run());
+    /** Proposes an entry of the runtime's own. On the loop, {@code then} is given its index, or why it was not applied. */
+    void proposeOwn(Payload entry, long limitNanos, BiConsumer<Long, @Nullable RaftException> then) {
+        proposeHere(List.of(entry), limitNanos, new PendingProposal.Outcome<>() {
+            @Override
+            public void applied(long term, long index, @Nullable R result) {
+                node.loop().post(core -> then.accept(index, null));
+            }
+
+            @Override
+            public void failed(RaftException failure) {
+                node.loop().post(core -> then.accept(0L, failure));
+            }
+        });
     }
 
     @Override
@@ -267,16 +279,7 @@ final class PendingProposals<R> implements RunLoop.Turn, LocalProposals<R> {
 
     /** It is tried again at the next tick, unless the group has been without its part for too long. */
     private void awaitPart(PendingProposal<R> proposal) {
-        long now = node.nanoTime();
-        if (proposal.isDone()) {
-            return;
-        }
-        if (proposal.leaderlessForNanos(now) > earlyCommands.patience().toNanos()
-                || proposal.remainingNanos(now) <= 0) {
-            refuse(proposal, earlyCommands.refusal(proposal.drafts().get(0)));
-        } else {
-            parked.add(proposal);
-        }
+        parkOr(proposal, () -> earlyCommands.refusal(proposal.drafts().get(0)));
     }
 
     private void passOn(PendingProposal<R> proposal, String leaderId) {
@@ -311,20 +314,21 @@ final class PendingProposals<R> implements RunLoop.Turn, LocalProposals<R> {
     private void park(PendingProposal<R> proposal) {
         forwarded.remove(proposal);
         proposal.markNotAppended();
+        String stopped = proposal.leaderStopped();
+        String why = stopped.isEmpty()
+                ? "no leader is known, or none that could be reached"
+                : "the leader takes no proposals: " + stopped;
+        parkOr(proposal, () -> new RaftException.NotLeader(why, null));
+    }
+
+    private void parkOr(PendingProposal<R> proposal, Supplier<RaftException> tooLate) {
         if (proposal.isDone()) {
             return; // withdrawn, or told in the meantime
         }
         long now = node.nanoTime();
         long patience = 2 * node.config().electionTimeout().toNanos();
         if (proposal.leaderlessForNanos(now) > patience || proposal.remainingNanos(now) <= 0) {
-            String stopped = proposal.leaderStopped();
-            refuse(
-                    proposal,
-                    new RaftException.NotLeader(
-                            stopped.isEmpty()
-                                    ? "no leader is known, or none that could be reached"
-                                    : "the leader takes no proposals: " + stopped,
-                            null));
+            refuse(proposal, tooLate.get());
         } else {
             parked.add(proposal);
         }

@@ -5,8 +5,8 @@ import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.SharedSettings;
 import io.reactorraft.spi.Metric;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
 import reactor.util.context.ContextView;
 
 /**
@@ -57,7 +57,7 @@ final class Proposer<C, R> {
                 node.signals().post(() -> sink.error(unwritable));
                 return;
             }
-            sink.onCancel(submit(List.of(draft), sink.contextView(), PendingProposal.Subscriber.of(sink))::withdraw);
+            submit(draft, sink);
         });
     }
 
@@ -81,18 +81,11 @@ final class Proposer<C, R> {
 
     /** Proposes an entry of the runtime's own. Emits its index once it is applied. */
     Mono<Long> entry(Payload draft) {
-        return Mono.create(sink ->
-                sink.onCancel(submit(List.of(draft), sink.contextView(), new PendingProposal.Subscriber<>() {
-                    @Override
-                    public void applied(long term, long index, @Nullable R result) {
-                        sink.success(index);
-                    }
+        return Mono.<Applied<R>>create(sink -> submit(draft, sink)).map(Applied::index);
+    }
 
-                    @Override
-                    public void failed(Throwable failure) {
-                        sink.error(failure);
-                    }
-                })::withdraw));
+    private void submit(Payload draft, MonoSink<Applied<R>> sink) {
+        sink.onCancel(submit(List.of(draft), sink.contextView(), PendingProposal.Subscriber.of(sink))::withdraw);
     }
 
     /** Proposes these entries, which are appended together or not at all. */

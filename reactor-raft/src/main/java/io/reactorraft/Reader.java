@@ -19,12 +19,12 @@ final class Reader {
 
     /** A read; {@code query} runs on the apply thread with the applied index. */
     <T> Mono<T> read(Consistency consistency, LongFunction<? extends @Nullable T> query) {
-        return new Read<T>(this, consistency, query).assembled();
+        return new Read<T>(consistency, query).assembled();
     }
 
     /** A read of the state that this node has, also where it is kept apart from its group. */
     <T> Mono<T> inspect(LongFunction<? extends @Nullable T> query) {
-        return new Read<T>(this, null, query).assembled();
+        return new Read<T>(null, query).assembled();
     }
 
     private <T> void begin(
@@ -65,13 +65,11 @@ final class Reader {
     }
 
     /** What {@code Mono.create} would do, without its further objects for each read. */
-    private static final class Read<T> extends Mono<T> {
-        private final Reader reader;
+    private final class Read<T> extends Mono<T> {
         private final @Nullable Consistency consistency; // null: whatever this node has
         private final LongFunction<? extends @Nullable T> query;
 
-        Read(Reader reader, @Nullable Consistency consistency, LongFunction<? extends @Nullable T> query) {
-            this.reader = reader;
+        Read(@Nullable Consistency consistency, LongFunction<? extends @Nullable T> query) {
             this.consistency = consistency;
             this.query = query;
         }
@@ -83,7 +81,7 @@ final class Reader {
 
         @Override
         public void subscribe(CoreSubscriber<? super T> subscriber) {
-            reader.begin(subscriber, consistency, query);
+            begin(subscriber, consistency, query);
         }
     }
 }

@@ -305,7 +305,7 @@ final class ReplicatedState {
                     return loaded.then(parts.wasRead())
                             .flatMap(end -> restoreParts(group, content, applyThread)
                                     .then(Mono.<Void>fromCallable(() -> {
-                                        restored(snapshot, end.sessions());
+                                        restored(snapshot, end);
                                         return null;
                                     })));
                 })

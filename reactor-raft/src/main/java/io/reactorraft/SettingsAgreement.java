@@ -83,7 +83,7 @@ final class SettingsAgreement {
 
     private void propose(Payload entry) {
         underWay = true;
-        parts.proposals().proposeHere(entry, node.config().requestTimeout().toNanos(), (index, failure) -> {
+        parts.proposals().proposeOwn(entry, node.config().requestTimeout().toNanos(), (index, failure) -> {
             underWay = false; // after a failure it is tried again at a later tick, if this node still leads
             if (failure == null && entry.getKind() == Payload.Kind.TIME) { // a full disk may have refused it many times
                 LOG.warn(

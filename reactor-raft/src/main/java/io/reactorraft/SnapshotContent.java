@@ -29,10 +29,7 @@ final class SnapshotContent {
     private final int machine;
     private volatile long given;
     private volatile boolean failed;
-    private volatile @Nullable End end;
-
-    /** What is known once all of it was read. */
-    record End(ByteString sessions) {}
+    private volatile @Nullable ByteString end; // the sessions, once all of it was read
 
     private SnapshotContent(Flux<ByteBuffer> whole, GroupState group, int machine) {
         this.whole = whole;
@@ -81,7 +78,7 @@ final class SnapshotContent {
             long[] emitted = {0};
             return whole.handle(cut::next)
                     .doOnNext(buffer -> given = Math.max(given, ++emitted[0]))
-                    .doOnComplete(() -> end = new End(cut.sessions.toByteString()))
+                    .doOnComplete(() -> end = cut.sessions.toByteString())
                     .doOnError(error -> failed = true);
         });
     }
@@ -142,9 +139,9 @@ final class SnapshotContent {
      * The state machine says that it has restored the state. Emits the end of the content, or an error if it has left a part unread. It may
      * stop at the last buffer without waiting for the end.
      */
-    Mono<End> wasRead() {
+    Mono<ByteString> wasRead() {
         return Mono.defer(() -> {
-            End reached = end;
+            ByteString reached = end;
             if (reached != null) {
                 return Mono.just(reached);
             }

@@ -51,7 +51,6 @@
  *   PendingProposals       waits for the loop, which appends, forwards or parks proposals
  *   FirstCommands          keeps the first command back until all members have a state machine
  *   EarlyCommands          keeps commands of a part back until the group has the part
- *   LocalProposals         the side of it that appends entries of this leader's own
  *   Forwarding             hands proposals to the leader, and reads its answers
  *   PeerRequests           answers requests of other members
  *   AppendedProposals      who waits for which entry

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
@@ -32,8 +33,7 @@ class LifecycleTest {
                 Schedulers.immediate(),
                 Schedulers.immediate(),
                 Schedulers.parallel(),
-                false,
-                false,
+                Disposables.never(),
                 InstantSource.system(),
                 System::nanoTime,
                 1);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -99,8 +100,7 @@ public final class VirtualNode {
                         clockwork.apply(),
                         clockwork.signals(),
                         clockwork.signals(),
-                        false,
-                        false,
+                        Disposables.never(),
                         clockwork.wallClock(),
                         clockwork.nanoTime(),
                         clockwork.seed()));

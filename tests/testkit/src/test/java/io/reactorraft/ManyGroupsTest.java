@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposables;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Groups that share a process, on virtual time: nothing that happens to one of them costs another one a term. */
@@ -97,8 +98,7 @@ class ManyGroupsTest {
                             time,
                             time,
                             time,
-                            false,
-                            false,
+                            Disposables.never(),
                             () -> Instant.ofEpochMilli(time.now(TimeUnit.MILLISECONDS)),
                             () -> time.now(TimeUnit.NANOSECONDS),
                             seed * 1_000_003 + starts++));

@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -49,31 +51,23 @@ class MembershipChangesTest {
     private final List<RaftException> refused = new ArrayList<>();
     private int done;
     private final List<MemberList> proposed = new ArrayList<>();
-    private final List<PendingProposal.Outcome<Long>> outcomes = new ArrayList<>();
+    private final List<BiConsumer<Long, @Nullable RaftException>> outcomes = new ArrayList<>();
     private final NodeContext node = TestContext.of(time);
     private final MemberDirectory directory = new MemberDirectory(MEMBERS.get(0));
-    private final MembershipChanges<Long> changes = new MembershipChanges<>(
+    private final MembershipChanges changes = new MembershipChanges(
             TestContext.settings(MEMBERS.get(0), MEMBERS, CONFIG),
-            new Proposals(),
+            this::propose,
             directory,
             new LeadershipHandover(node, directory, new NodeHealth(node)),
             InstantSource.system());
 
-    private final class Proposals implements LocalProposals<Long> {
-        @Override
-        public void proposeHere(List<Payload> drafts, long limitNanos, PendingProposal.Outcome<Long> outcome) {
-            try {
-                proposed.add(MemberList.parseFrom(drafts.get(0).getBody()));
-            } catch (InvalidProtocolBufferException garbled) {
-                throw new AssertionError(garbled);
-            }
-            outcomes.add(outcome);
+    private void propose(Payload entry, long limitNanos, BiConsumer<Long, @Nullable RaftException> then) {
+        try {
+            proposed.add(MemberList.parseFrom(entry.getBody()));
+        } catch (InvalidProtocolBufferException garbled) {
+            throw new AssertionError(garbled);
         }
-
-        @Override
-        public void onLoop(Runnable work) {
-            work.run();
-        }
+        outcomes.add(then);
     }
 
     @BeforeEach
@@ -91,7 +85,7 @@ class MembershipChangesTest {
         advance(THREE, NOW);
         assertThat(proposed).hasSize(1);
         long index = core.lastIndex() + 3;
-        outcomes.get(0).applied(core.term(), index, null);
+        outcomes.get(0).accept(index, null);
         advance(THREE, NOW);
         assertThat(proposed).as("the members do not hold the first one yet").hasSize(1);
         while (core.appliedIndex() < index) {
@@ -116,7 +110,7 @@ class MembershipChangesTest {
         advance(THREE.aimingAt(older), NOW);
         assertThat(proposed).hasSize(1);
         assertThat(core.lastIndex()).as("n4 is not added behind it").isEqualTo(before);
-        outcomes.get(0).failed(new RaftException.Overloaded("not now", Duration.ofSeconds(1)));
+        outcomes.get(0).accept(0L, new RaftException.Overloaded("not now", Duration.ofSeconds(1)));
         advance(THREE.aimingAt(older), NOW);
         assertThat(core.lastIndex())
                 .as("the older goal counts again where the newer one was not taken")
@@ -131,7 +125,7 @@ class MembershipChangesTest {
         assertThat(proposed).hasSize(1);
         core.propose(List.of(ByteString.copyFromUtf8("the target")));
         settle();
-        outcomes.get(0).applied(core.term(), core.lastIndex(), null);
+        outcomes.get(0).accept(core.lastIndex(), null);
         advance(THREE.aimingAt(proposed.get(0)), NOW);
         assertThat(done).isOne();
     }
@@ -160,7 +154,7 @@ class MembershipChangesTest {
         MemberList target = proposed.get(0);
         core.propose(List.of(ByteString.copyFromUtf8("the target")));
         settle();
-        outcomes.get(0).applied(core.term(), core.lastIndex(), null);
+        outcomes.get(0).accept(core.lastIndex(), null);
         Roster four = THREE.after(addition(fourth)).aimingAt(target);
         assertThat(four.isAt(target)).isTrue();
 
@@ -168,7 +162,7 @@ class MembershipChangesTest {
         assertThat(done).isZero();
         assertThat(proposed).containsExactly(target, target);
 
-        outcomes.get(1).applied(core.term(), core.lastIndex() + 1, null);
+        outcomes.get(1).accept(core.lastIndex() + 1, null);
         assertThat(done).isOne();
     }
 
@@ -192,7 +186,7 @@ class MembershipChangesTest {
     void whatADeposedLeaderTakesForDoneIsNotSaid() {
         ask(MemberRequest.Kind.REMOVE, Member.voter("n9", "host9:7000"));
         advance(THREE, NOW);
-        outcomes.get(0).failed(new RaftException.OutcomeUnknown("another one leads"));
+        outcomes.get(0).accept(0L, new RaftException.OutcomeUnknown("another one leads"));
         assertThat(done).isZero();
         assertThat(refused).singleElement().isInstanceOf(RaftException.OutcomeUnknown.class);
     }

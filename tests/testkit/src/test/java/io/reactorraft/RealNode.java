@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -32,8 +33,7 @@ final class RealNode<C, R> {
                         apply,
                         signals,
                         Schedulers.parallel(),
-                        true,
-                        true,
+                        Disposables.composite(loop, apply, signals),
                         InstantSource.system(),
                         System::nanoTime,
                         7));

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import reactor.core.Disposables;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** What the parts of the node n1 work with when they are tested alone: services in memory, and virtual time. */
@@ -50,8 +51,7 @@ final class TestContext {
                         time,
                         time,
                         time,
-                        false,
-                        false,
+                        Disposables.never(),
                         () -> Instant.ofEpochMilli(time.now(TimeUnit.MILLISECONDS)),
                         () -> time.now(TimeUnit.NANOSECONDS),
                         1));
