@@ -33,19 +33,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Used on the reading thread alone.
  */
 final class EntryReader implements AutoCloseable {
-    private final Map<Integer, Path> segments;
+    private final Map<Integer, Segment> segments;
     private final RecordReader reader = new RecordReader();
     private final EntryHead head = new EntryHead();
     private ByteBuffer records = ByteBuffer.allocate(0);
-    private int cycle = -1;
+    private @Nullable Segment segment;
+    private long offset; // of the next document
     private @Nullable SingleChronicleQueue queue;
     private @Nullable ExcerptTailer tailer;
 
     /** The segment, if Chronicle cannot open it. */
     private @Nullable FileChannel plain;
 
-    /** {@code segments}: where each lies, by cycle. */
-    EntryReader(Map<Integer, Path> segments) {
+    /** {@code segments}: by cycle. */
+    EntryReader(Map<Integer, Segment> segments) {
         this.segments = segments;
     }
 
@@ -73,7 +74,7 @@ final class EntryReader implements AutoCloseable {
 
     private void walk(GroupLog group, long from, GroupView.Stretch stretch, EntryBudget budget) throws IOException {
         open(EntryIndex.cycle(stretch.position()), from);
-        moveTo(EntryIndex.offset(stretch.position()));
+        offset = EntryIndex.offset(stretch.position());
         long next = from;
         while (next < stretch.end()) {
             for (Entry entry : nextDocument(group, next, stretch.end())) {
@@ -85,24 +86,15 @@ final class EntryReader implements AutoCloseable {
         }
     }
 
-    private void moveTo(int offset) throws IOException {
-        if (plain != null) {
-            reader.start(plain, offset);
-        } else if (tailer != null) {
-            Objects.requireNonNull(((ExcerptContext) tailer).wire()).bytes().readPosition(offset);
-        }
-    }
-
     /** The entries from {@code from} on that the next document has. Some may have replaced others of the same document. */
     private List<Entry> nextDocument(GroupLog group, long from, long end) throws IOException {
-        if (tailer != null) {
-            copyDocument(tailer);
-        }
+        Segment open = Objects.requireNonNull(segment);
+        long begin = beginDocument(open.bytes());
         List<Entry> found = new ArrayList<>();
         do {
             if (!reader.next()) {
-                throw new IOException(segments.get(cycle) + " is damaged: entry " + from + " of group "
-                        + group.groupId() + " cannot be read: " + reader.stop());
+                throw new IOException(open.path() + " is damaged: entry " + from + " of group " + group.groupId()
+                        + " cannot be read: " + reader.stop());
             }
             long index = indexOf(group);
             if (index < from + found.size()) {
@@ -111,22 +103,29 @@ final class EntryReader implements AutoCloseable {
             if (index == from + found.size() && index < end) {
                 found.add(Entry.parseFrom(reader.payload()));
             }
-        } while (!reader.endsDocument());
+            offset = begin + reader.end(); // as at the start: no checksum covers the length in the header
+        } while (!reader.endsDocument() && offset < open.bytes()); // a torn document ends with its segment
         return found;
     }
 
-    /** Copies the next document, as a page that cannot be read is an error only there. */
-    private void copyDocument(ExcerptTailer documents) {
-        try (DocumentContext document = documents.readingDocument()) {
-            Bytes<?> bytes = document.isPresent()
-                    ? Objects.requireNonNull(document.wire()).bytes()
-                    : Bytes.empty();
-            int length = (int) bytes.readRemaining();
+    /** Copies the next document, as a page that cannot be read is an error only there. Answers the offset of what the reader sees. */
+    private long beginDocument(long endOfSegment) throws IOException {
+        if (tailer == null) {
+            reader.start(Objects.requireNonNull(plain), offset);
+            return 0;
+        }
+        Bytes<?> bytes =
+                Objects.requireNonNull(((ExcerptContext) tailer).wire()).bytes();
+        bytes.readPosition(offset);
+        try (DocumentContext document = tailer.readingDocument()) {
+            long begin = bytes.readPosition();
+            int length = document.isPresent() ? (int) Math.min(bytes.readRemaining(), endOfSegment - begin) : 0;
             if (records.capacity() < length) {
                 records = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
             }
             bytes.read(records.array(), 0, length);
             reader.start(records, length);
+            return begin;
         }
     }
 
@@ -142,37 +141,36 @@ final class EntryReader implements AutoCloseable {
     /** What it read last. */
     @Nullable
     Path file() {
-        return segments.get(cycle);
+        return segment == null ? null : segment.path();
     }
 
     private void open(int wanted, long index) throws IOException {
-        if (cycle == wanted) {
+        if (segment != null && segment.cycle() == wanted) {
             return;
         }
         close();
         IndexOutOfBoundsException compacted = new IndexOutOfBoundsException("entry " + index + " was compacted");
-        Path path = segments.get(wanted);
-        if (path == null) {
+        segment = segments.get(wanted);
+        if (segment == null) {
             throw compacted;
         }
-        cycle = wanted;
         try {
-            open(path);
+            open(segment.path(), wanted);
         } catch (NoSuchFileException gone) { // since the reader was told of it
             compacted.initCause(gone);
             throw compacted;
         }
     }
 
-    private void open(Path path) throws IOException {
+    private void open(Path path, int cycle) throws IOException {
         try {
-            tailer = tailer(path);
+            tailer = tailer(path, cycle);
         } catch (RuntimeException unreadable) {
             plain = FileChannel.open(path, StandardOpenOption.READ);
         }
     }
 
-    private ExcerptTailer tailer(Path path) throws IOException {
+    private ExcerptTailer tailer(Path path, int cycle) throws IOException {
         // Chronicle warns if a queue lacks the metadata that the log does not need.
         Jvm.setThreadLocalExceptionHandlers(null, ExceptionHandler.ignoresEverything(), null);
         SingleChronicleQueue opened = SegmentWriter.queue(LogDirectory.parent(path), Files.size(path))
@@ -189,7 +187,7 @@ final class EntryReader implements AutoCloseable {
     /** Closes the file it read last; it may read another. */
     @Override
     public void close() {
-        if (cycle >= 0) {
+        if (segment != null) {
             Closeable.closeQuietly(queue, plain); // and the queue's tailer
             BackgroundResourceReleaser.releasePendingResources();
         }
@@ -197,6 +195,6 @@ final class EntryReader implements AutoCloseable {
         tailer = null;
         plain = null;
         records = ByteBuffer.allocate(0);
-        cycle = -1;
+        segment = null;
     }
 }

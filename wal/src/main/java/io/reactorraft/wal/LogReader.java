@@ -1,7 +1,6 @@
 package io.reactorraft.wal;
 
 import io.reactorraft.proto.Entry;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -19,7 +18,7 @@ import reactor.core.publisher.Sinks;
 final class LogReader implements Executor {
     private final String name;
     private final int maxQueued;
-    private final Map<Integer, Path> segments = new ConcurrentHashMap<>();
+    private final Map<Integer, Segment> segments = new ConcurrentHashMap<>();
     private final EntryReader entries = new EntryReader(segments);
     private final AtomicInteger waiting = new AtomicInteger();
     private final StoreThread thread;
@@ -43,7 +42,7 @@ final class LogReader implements Executor {
 
     /** Which files there are from now on; on the log's thread. */
     void segments(List<Segment> current) {
-        current.forEach(segment -> segments.put(segment.cycle(), segment.path()));
+        current.forEach(segment -> segments.put(segment.cycle(), segment));
         int first = current.get(0).cycle();
         if (segments.keySet().removeIf(cycle -> cycle < first)) {
             execute(entries::close);

@@ -43,10 +43,18 @@ class PowerLossTest {
         byte[] old = Files.readAllBytes(before.resolve(segment));
         byte[] next = Files.readAllBytes(during.resolve(segment));
         for (long seed = 1; seed <= 100; seed++) {
-            Files.write(before.resolve(segment), mix(old, next, new SplittableRandom(seed)));
-            GroupView found = Logs.recover(before).get(Logs.GROUP).view();
+            Path image = Logs.copy(before, directory.resolve("seed-" + seed));
+            Files.write(image.resolve(segment), mix(old, next, new SplittableRandom(seed)));
+            ChronicleLogStore found = Logs.open(image);
+            long last = found.view(Logs.GROUP).lastIndex();
 
-            assertThat(found.lastIndex()).as("seed %d", seed).isBetween(ACKNOWLEDGED, ACKNOWLEDGED + 20);
+            assertThat(last).as("seed %d", seed).isBetween(ACKNOWLEDGED, ACKNOWLEDGED + 20);
+            assertThat(Logs.read(found, 1, last + 1))
+                    .as("seed %d", seed)
+                    .allMatch(entry ->
+                            entry.equals(Logs.entry(entry.getIndex(), entry.getIndex() > ACKNOWLEDGED ? 1_500 : 700)))
+                    .hasSize((int) last);
+            Logs.close(found);
         }
     }
 
