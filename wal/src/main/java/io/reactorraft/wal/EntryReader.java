@@ -28,11 +28,13 @@ import org.jspecify.annotations.Nullable;
  * Reads entries that are no longer in memory: a tailer of Chronicle's goes through the documents from the nearest waypoint on.
  *
  * <p>The tailer goes to the place that the appender has told. Chronicle's own index has no checksum. Nor has its head of a file. If
- * that is damaged, or somebody keeps a copy of a segment beside it, Chronicle opens none of them, and the file is read without it.
+ * that is damaged, or somebody keeps a copy of a segment beside it, Chronicle fails, and the file is read without it.
  *
  * <p>Used on the reading thread alone.
  */
 final class EntryReader implements AutoCloseable {
+    private static final int ATTEMPTS = 3;
+    private static final int MAX_COPIED = 16 << 20; // a header that says more is damaged, unless segments are huge
     private final Map<Integer, Segment> segments;
     private final RecordReader reader = new RecordReader();
     private final EntryHead head = new EntryHead();
@@ -42,7 +44,7 @@ final class EntryReader implements AutoCloseable {
     private @Nullable SingleChronicleQueue queue;
     private @Nullable ExcerptTailer tailer;
 
-    /** The segment, if Chronicle cannot open it. */
+    /** The segment, if Chronicle cannot read it. */
     private @Nullable FileChannel plain;
 
     /** {@code segments}: by cycle. */
@@ -58,30 +60,42 @@ final class EntryReader implements AutoCloseable {
     /** As {@link io.reactorraft.spi.LogStore#read} says. */
     List<Entry> read(GroupLog group, long from, long to, long maxBytes) throws IOException {
         EntryBudget budget = new EntryBudget(maxBytes);
-        long next = from;
-        while (next < to) {
+        for (long next = from; next < to; next = from + budget.count()) {
             GroupView.Stretch stretch = group.view().collect(next, to, budget);
             if (stretch != null) {
-                walk(group, next, stretch, budget);
+                walkAnyhow(group, from, stretch, budget);
             }
             if (from + budget.count() == next) {
                 break; // the next one does not fit
             }
-            next = from + budget.count();
         }
         return budget.entries();
     }
 
-    private void walk(GroupLog group, long from, GroupView.Stretch stretch, EntryBudget budget) throws IOException {
-        open(EntryIndex.cycle(stretch.position()), from);
-        offset = EntryIndex.offset(stretch.position());
-        long next = from;
-        while (next < stretch.end()) {
-            for (Entry entry : nextDocument(group, next, stretch.end())) {
+    /** The first attempt goes through Chronicle. The JVM may tell of a page that it could not read only during the second. */
+    private void walkAnyhow(GroupLog group, long first, GroupView.Stretch stretch, EntryBudget budget)
+            throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                open(stretch.position(), attempt > 1);
+                walk(group, first, stretch, budget);
+                return;
+            } catch (NoSuchFileException gone) { // since the reader was told of it
+                throw new IndexOutOfBoundsException("the entries in " + gone.getFile() + " were compacted");
+            } catch (Exception | InternalError failed) { // Chronicle throws checked ones, too
+                if (attempt == ATTEMPTS) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    private void walk(GroupLog group, long first, GroupView.Stretch stretch, EntryBudget budget) throws IOException {
+        while (first + budget.count() < stretch.end()) {
+            for (Entry entry : nextDocument(group, first + budget.count(), stretch.end())) {
                 if (!budget.add(entry)) {
                     return;
                 }
-                next++;
             }
         }
     }
@@ -89,7 +103,7 @@ final class EntryReader implements AutoCloseable {
     /** The entries from {@code from} on that the next document has. Some may have replaced others of the same document. */
     private List<Entry> nextDocument(GroupLog group, long from, long end) throws IOException {
         Segment open = Objects.requireNonNull(segment);
-        long begin = beginDocument(open.bytes());
+        long begin = tailer == null ? 0 : copyDocument(tailer, open);
         List<Entry> found = new ArrayList<>();
         do {
             if (!reader.next()) {
@@ -109,17 +123,16 @@ final class EntryReader implements AutoCloseable {
     }
 
     /** Copies the next document, as a page that cannot be read is an error only there. Answers the offset of what the reader sees. */
-    private long beginDocument(long endOfSegment) throws IOException {
-        if (tailer == null) {
-            reader.start(Objects.requireNonNull(plain), offset);
-            return 0;
-        }
+    private long copyDocument(ExcerptTailer documents, Segment open) throws IOException {
         Bytes<?> bytes =
-                Objects.requireNonNull(((ExcerptContext) tailer).wire()).bytes();
+                Objects.requireNonNull(((ExcerptContext) documents).wire()).bytes();
         bytes.readPosition(offset);
-        try (DocumentContext document = tailer.readingDocument()) {
+        try (DocumentContext document = documents.readingDocument()) {
             long begin = bytes.readPosition();
-            int length = document.isPresent() ? (int) Math.min(bytes.readRemaining(), endOfSegment - begin) : 0;
+            int length = document.isPresent() ? (int) Math.min(bytes.readRemaining(), open.bytes() - begin) : 0;
+            if (length > MAX_COPIED) {
+                throw new IOException("a document of " + length + " bytes is not to be copied");
+            }
             if (records.capacity() < length) {
                 records = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
             }
@@ -144,40 +157,30 @@ final class EntryReader implements AutoCloseable {
         return segment == null ? null : segment.path();
     }
 
-    private void open(int wanted, long index) throws IOException {
-        if (segment != null && segment.cycle() == wanted) {
-            return;
+    private void open(long position, boolean withoutChronicle) throws IOException {
+        int cycle = EntryIndex.cycle(position);
+        offset = EntryIndex.offset(position);
+        if (withoutChronicle || segment == null || segment.cycle() != cycle) {
+            close();
+            segment = segments.get(cycle);
+            if (segment == null) {
+                throw new NoSuchFileException(SegmentName.of(cycle));
+            }
+            plain = withoutChronicle ? FileChannel.open(segment.path(), StandardOpenOption.READ) : null;
+            tailer = withoutChronicle ? null : tailer(segment.path(), cycle);
         }
-        close();
-        IndexOutOfBoundsException compacted = new IndexOutOfBoundsException("entry " + index + " was compacted");
-        segment = segments.get(wanted);
-        if (segment == null) {
-            throw compacted;
-        }
-        try {
-            open(segment.path(), wanted);
-        } catch (NoSuchFileException gone) { // since the reader was told of it
-            compacted.initCause(gone);
-            throw compacted;
-        }
-    }
-
-    private void open(Path path, int cycle) throws IOException {
-        try {
-            tailer = tailer(path, cycle);
-        } catch (RuntimeException unreadable) {
-            plain = FileChannel.open(path, StandardOpenOption.READ);
+        if (plain != null) {
+            reader.start(plain, offset);
         }
     }
 
     private ExcerptTailer tailer(Path path, int cycle) throws IOException {
         // Chronicle warns if a queue lacks the metadata that the log does not need.
         Jvm.setThreadLocalExceptionHandlers(null, ExceptionHandler.ignoresEverything(), null);
-        SingleChronicleQueue opened = SegmentWriter.queue(LogDirectory.parent(path), Files.size(path))
+        queue = SegmentWriter.queue(LogDirectory.parent(path), Files.size(path))
                 .readOnly(true)
                 .build();
-        queue = opened;
-        ExcerptTailer documents = opened.createTailer();
+        ExcerptTailer documents = queue.createTailer();
         if (!documents.moveToCycle(cycle)) {
             throw new IllegalStateException("it has no documents");
         }

@@ -1,12 +1,18 @@
 package io.reactorraft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumingThat;
 
+import com.sun.management.ThreadMXBean;
+import io.reactorraft.proto.Entry;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +71,55 @@ class OddDocumentsTest {
     }
 
     @Test
+    void aHeaderThatSaysFarTooMuchCostsNoMoreMemory() throws IOException {
+        WalConfig large = UNCACHED.withSegmentBytes(32 << 20);
+        ChronicleLogStore store = Logs.open(directory, large);
+        for (long index = 1; index <= 20; index++) {
+            Logs.append(store, Logs.entries(index, index, 1 << 20));
+        }
+        Logs.close(store);
+        Path segment = Logs.segments(directory).get(0);
+        long[] records = Logs.recordOffsets(segment);
+        Logs.overwrite(segment, records[records.length - 20] - 1, (byte) 0x20);
+        store = Logs.open(directory, large);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long[] all = threads.getAllThreadIds();
+        long before = Arrays.stream(threads.getThreadAllocatedBytes(all)).sum();
+
+        List<Entry> read = Logs.read(store, 2, 4);
+
+        assertThat(Arrays.stream(threads.getThreadAllocatedBytes(all)).sum() - before)
+                .isLessThan(16 << 20);
+        assertThat(read).isEqualTo(Logs.entries(2, 3, 1 << 20));
+        Logs.close(store);
+    }
+
+    /** Chronicle's head of a file is its first document. The start passes over it. */
+    @Test
+    void noFlippedByteOfChroniclesHeadHidesAnEntry() throws IOException {
+        ChronicleLogStore store = Logs.open(directory, Logs.SMALL.withCacheBytes(0));
+        for (long index = 1; index <= 8; index++) {
+            Logs.append(store, Logs.entries(index, index, 40_000));
+        }
+        Path segment = Logs.segments(directory).get(0);
+        assertThat(Logs.segments(directory)).as("the case").hasSize(2);
+        int length = Logs.bytes(segment, 0, 1)[0] & 0xFF;
+        for (int at = SegmentWriter.HEADER; at < SegmentWriter.HEADER + length; at++) {
+            byte was = Logs.bytes(segment, at, 1)[0];
+            for (int flipped : new int[] {0x01, 0x40, 0xFF}) {
+                Logs.overwrite(segment, at, (byte) (was ^ flipped));
+                Logs.read(store, 8, 9); // of the next segment, so that the first one is opened anew
+
+                assertThat(Logs.read(store, 1, 3))
+                        .as("byte %d ^ %d", at, flipped)
+                        .isEqualTo(Logs.entries(1, 2, 40_000));
+            }
+            Logs.overwrite(segment, at, was);
+        }
+        Logs.close(store);
+    }
+
+    @Test
     void aDocumentThatEndsWithItsFileIsRead() throws IOException {
         ChronicleLogStore store = Logs.open(directory, UNCACHED);
         Logs.append(store, Logs.entries(1, 1, 1_000));
@@ -81,6 +136,12 @@ class OddDocumentsTest {
         assertThat(Files.size(segment)).as("the case").isEqualTo(endOf(segment));
         assertThat(Logs.read(store, 3, 4)).isEqualTo(Logs.entries(3, 3, filling));
         assertThat(Logs.read(store, 1, 3)).isEqualTo(Logs.entries(1, 2, 1_000));
+        Path maps = Path.of("/proc/self/maps");
+        assumingThat(
+                Files.exists(maps),
+                () -> assertThat(Files.readString(maps))
+                        .as("it was read through Chronicle")
+                        .contains(segment.toRealPath().toString()));
         Logs.close(store);
     }
 
