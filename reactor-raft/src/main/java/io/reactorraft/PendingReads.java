@@ -184,9 +184,8 @@ final class PendingReads implements RunLoop.Turn {
             waiting.addAll(asked.reads);
             round = null;
         }
-        handedOver.stream()
-                .filter(batch -> batch.index() > committed)
-                .forEach(batch -> batch.reads().forEach(read -> read.fail(keptApart())));
+        handedOver.stream().filter(batch -> batch.index() > committed).forEach(batch -> waiting.addAll(batch.reads()));
+        handedOver.removeIf(batch -> batch.index() > committed);
         waiting.forEach(read -> read.fail(keptApart()));
         waiting.removeIf(read -> !read.isPatient()); // the node may yet be elected, or find a leader with its history
     }
