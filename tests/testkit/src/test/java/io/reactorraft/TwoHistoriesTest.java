@@ -47,15 +47,7 @@ class TwoHistoriesTest {
     @ValueSource(longs = {1, 2, 3, 4})
     void aNodeThatStartedApartIsReadyOnceItsHistoryIsTheGroups(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
-        write(cluster, "a", "n1", "n2", "n3");
-        cluster.kill("n1");
-        Runnable copy = cluster.log("n3").copied();
-        write(cluster, "b", "n2", "n3");
-        cluster.kill("n2");
-        cluster.kill("n3");
-        copy.run();
-        cluster.start("n1");
-        cluster.start("n3");
+        Runnable copy = loseB(cluster);
         write(cluster, "d", "n1", "n3");
         cluster.start("n2");
         Told<String> ready = Told.of(cluster.node("n2").ready().thenReturn("ready"));
@@ -133,15 +125,7 @@ class TwoHistoriesTest {
         VirtualCluster cluster = new VirtualCluster(3, 3)
                 .config(VirtualCluster.CONFIG.withKeepEntries(1))
                 .started();
-        write(cluster, "a", "n1", "n2", "n3");
-        cluster.kill("n1");
-        Runnable copy = cluster.log("n3").copied();
-        write(cluster, "b", "n2", "n3");
-        cluster.kill("n2");
-        cluster.kill("n3");
-        copy.run();
-        cluster.start("n1");
-        cluster.start("n3");
+        loseB(cluster);
         for (int i = 0; i < 6; i++) {
             write(cluster, "d" + i, "n1", "n3");
             for (String id : List.of("n1", "n3")) {
@@ -152,6 +136,20 @@ class TwoHistoriesTest {
         cluster.start("n2");
         cluster.pass(SECOND);
         assertIsApart(cluster, "n2", List.of("a", "b"));
+    }
+
+    /** Only n2, which is off, still has the write "b". Answers what puts the directory of n3 back once more. */
+    private static Runnable loseB(VirtualCluster cluster) {
+        write(cluster, "a", "n1", "n2", "n3");
+        cluster.kill("n1");
+        Runnable copy = cluster.log("n3").copied();
+        write(cluster, "b", "n2", "n3");
+        cluster.kill("n2");
+        cluster.kill("n3");
+        copy.run();
+        cluster.start("n1");
+        cluster.start("n3");
+        return copy;
     }
 
     private static void assertIsApart(VirtualCluster cluster, String id, List<String> itsWrites) {
