@@ -85,7 +85,7 @@ public final class RaftConfig {
         return values.maxInflightBytes;
     }
 
-    /** Bytes of entries in one append message, and at most half of what the transport carries. 1 MiB; a larger entry goes alone. */
+    /** Bytes of entries in one append message. 1 MiB. A node uses at most half of the transport's limit. A larger entry goes alone. */
     public long maxAppendBytes() {
         return values.maxAppendBytes;
     }

@@ -72,7 +72,7 @@ final class EntryReader implements AutoCloseable {
         return budget.entries();
     }
 
-    /** The first attempt goes through Chronicle. The JVM may tell of a page that it could not read only during the second. */
+    /** Only the first attempt uses Chronicle. There is a third, as the JVM may report a bad page of the first during the second. */
     private void walkAnyhow(GroupLog group, long first, GroupView.Stretch stretch, EntryBudget budget)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
@@ -80,8 +80,8 @@ final class EntryReader implements AutoCloseable {
                 open(stretch.position(), attempt > 1);
                 walk(group, first, stretch, budget);
                 return;
-            } catch (NoSuchFileException gone) { // since the reader was told of it
-                throw new IndexOutOfBoundsException("the entries in " + gone.getFile() + " were compacted");
+            } catch (NoSuchFileException gone) { // a compaction may remove it at any time
+                throw new IndexOutOfBoundsException("the log no longer has segment " + gone.getFile());
             } catch (Exception | InternalError failed) { // Chronicle throws checked ones, too
                 if (attempt == ATTEMPTS) {
                     throw failed;
@@ -122,7 +122,7 @@ final class EntryReader implements AutoCloseable {
         return found;
     }
 
-    /** Copies the next document, as a page that cannot be read is an error only there. Answers the offset of what the reader sees. */
+    /** Copies the next document, so that only this step touches mapped pages. Answers where the copy begins in the file. */
     private long copyDocument(ExcerptTailer documents, Segment open) throws IOException {
         Bytes<?> bytes =
                 Objects.requireNonNull(((ExcerptContext) documents).wire()).bytes();

@@ -109,7 +109,7 @@ final class SnapshotShelf {
         }
     }
 
-    /** Begins a file, if the disk has room for it. {@code isAlone}: no other is open, whose removal would give no room back. */
+    /** Begins a file, if the disk has room for it. {@code isAlone}: no other is open. Deleting an open file frees no room. */
     SnapshotWriter begin(SnapshotMetadata metadata, boolean isAlone) throws IOException {
         ensureDirectory();
         SnapshotMetadata mark = marks.snapshotMark(metadata.getGroupId());

@@ -126,7 +126,7 @@ final class WalWriter implements AutoCloseable {
         return writer.full();
     }
 
-    /** Writes; shown after the next {@link #commit}, as all that follow. */
+    /** The view shows it after the next {@link #commit}. The same holds for marks and entries. */
     void hardState(GroupLog group, HardState hardState) throws IOException {
         introduce(group);
         add(RecordType.HARD_STATE, group.number(), hardState);
