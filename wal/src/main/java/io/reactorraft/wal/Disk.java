@@ -15,7 +15,7 @@ interface Disk {
     Set<String> COPYING_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs");
 
     /** Makes a file durable. An error means that what reached the disk is unknown. */
-    default void sync(Flush flush) throws IOException {
+    default void sync(Step flush) throws IOException {
         flush.run();
     }
 
@@ -47,9 +47,9 @@ interface Disk {
         };
     }
 
-    /** The kernel's own way to make a file durable. */
+    /** Something that is done to a file. */
     @FunctionalInterface
-    interface Flush {
+    interface Step {
         void run() throws IOException;
     }
 }

@@ -61,11 +61,6 @@ public final class FileSnapshotStore implements SnapshotStore {
      */
     private record Opened(Path root, SnapshotShelf shelf, Scheduler thread, Mono<Void> done, Mono<Void> end) {}
 
-    @FunctionalInterface
-    private interface Step {
-        void run() throws IOException;
-    }
-
     /** A store with {@link SnapshotConfig#defaults}, as {@link java.util.ServiceLoader} makes it; inert until opened. */
     public FileSnapshotStore() {
         this(SnapshotConfig.defaults());
@@ -217,7 +212,7 @@ public final class FileSnapshotStore implements SnapshotStore {
      * @param abort what is to be done with the file after an error or a cancel
      */
     private <S extends AutoCloseable, T> Flux<T> stream(
-            Opened store, Callable<S> open, Function<S, Publisher<T>> use, Function<S, Step> abort) {
+            Opened store, Callable<S> open, Function<S, Publisher<T>> use, Function<S, Disk.Step> abort) {
         AtomicReference<@Nullable S> begun = new AtomicReference<>();
         AtomicBoolean isAborted = new AtomicBoolean(); // a cancel may overtake the opening
         Mono<S> inTurn = run(store.thread, () -> {
@@ -247,14 +242,14 @@ public final class FileSnapshotStore implements SnapshotStore {
     }
 
     /** Where this fails, the error that ended the stream is still the one to be told. */
-    private static Mono<Void> cleanUp(Opened store, Step work) {
+    private static Mono<Void> cleanUp(Opened store, Disk.Step work) {
         return step(store.thread, work).onErrorResume(failed -> {
             log.warn("what is left of a snapshot in {} goes at the next start: {}", store.root, failed.toString());
             return Mono.empty();
         });
     }
 
-    private static Mono<Void> step(Scheduler thread, Step work) {
+    private static Mono<Void> step(Scheduler thread, Disk.Step work) {
         return run(thread, () -> {
             work.run();
             return null;

@@ -15,7 +15,7 @@ final class GatedDisk implements Disk {
     private volatile @Nullable IOException failure;
 
     @Override
-    public void sync(Flush flush) throws IOException {
+    public void sync(Step flush) throws IOException {
         syncs.incrementAndGet();
         if (held) {
             waiting.release();
