@@ -87,8 +87,9 @@ final class OpenLog {
         return opening.open(wiring, held);
     }
 
+    /** Deferred, or {@code then} would throw an error that Reactor takes for fatal, and nobody would be told. */
     private <T> Mono<T> failOnceReleased(Throwable failure) {
-        return released.onErrorComplete().then(Mono.error(failure));
+        return released.onErrorComplete().then(Mono.defer(() -> Mono.error(failure)));
     }
 
     private void unlock() throws IOException {

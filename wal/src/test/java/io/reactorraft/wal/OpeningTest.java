@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.test.StepVerifier;
 
 /** What an opening does to what it finds, once it has found it good. */
 class OpeningTest {
@@ -46,6 +47,21 @@ class OpeningTest {
         byte[] after = Files.readAllBytes(segment);
         assertThat(before).startsWith(after);
         Logs.close(store);
+    }
+
+    /** Reactor takes these for fatal, and some operators throw them where nobody hears it. */
+    @Test
+    void anErrorOfTheJvmIsToldAndTheDirectoryIsFreeAgain() {
+        for (Error fatal : List.of(new NoSuchMethodError("another version"), new OutOfMemoryError("no room"))) {
+            ChronicleLogStore store = new ChronicleLogStore(Logs.SMALL, new BeforeSync(() -> {
+                throw fatal;
+            }));
+
+            StepVerifier.create(store.open(directory, "c1", "n1"))
+                    .expectErrorSatisfies(told -> assertThat(told).isSameAs(fatal))
+                    .verify(Logs.SOON);
+        }
+        Logs.close(Logs.open(directory));
     }
 
     @Test
