@@ -10,9 +10,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
@@ -23,6 +25,8 @@ import net.openhft.chronicle.queue.impl.ExcerptContext;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads entries that are no longer in memory: a tailer of Chronicle's goes through the documents from the nearest waypoint on.
@@ -33,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Used on the reading thread alone.
  */
 final class EntryReader implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(EntryReader.class);
     private static final int ATTEMPTS = 3;
     private static final int MAX_COPIED = 16 << 20; // a header that says more is damaged, unless segments are huge
     private final Map<Integer, Segment> segments;
@@ -46,6 +51,8 @@ final class EntryReader implements AutoCloseable {
 
     /** The segment, if Chronicle cannot read it. */
     private @Nullable FileChannel plain;
+
+    private final Set<Integer> warnedCycles = new HashSet<>();
 
     /** {@code segments}: by cycle. */
     EntryReader(Map<Integer, Segment> segments) {
@@ -72,13 +79,21 @@ final class EntryReader implements AutoCloseable {
         return budget.entries();
     }
 
-    /** Only the first attempt uses Chronicle. There is a third, as the JVM may report a bad page of the first during the second. */
+    /** Only the first attempt uses Chronicle. There is a third, as the second begins by closing Chronicle's file, which may fail. */
     private void walkAnyhow(GroupLog group, long first, GroupView.Stretch stretch, EntryBudget budget)
             throws IOException {
+        Throwable firstFailure = null;
         for (int attempt = 1; ; attempt++) {
             try {
-                open(stretch.position(), attempt > 1);
-                walk(group, first, stretch, budget);
+                try {
+                    open(stretch.position(), attempt > 1);
+                    walk(group, first, stretch, budget);
+                } finally {
+                    LateFault.raise();
+                }
+                if (firstFailure != null) {
+                    warn(firstFailure);
+                }
                 return;
             } catch (NoSuchFileException gone) { // a compaction may remove it at any time
                 throw new IndexOutOfBoundsException("the log no longer has segment " + gone.getFile());
@@ -86,7 +101,19 @@ final class EntryReader implements AutoCloseable {
                 if (attempt == ATTEMPTS) {
                     throw failed;
                 }
+                firstFailure = Objects.requireNonNullElse(firstFailure, failed);
             }
+        }
+    }
+
+    private void warn(Throwable why) {
+        Segment read = Objects.requireNonNull(segment);
+        warnedCycles.retainAll(segments.keySet());
+        if (warnedCycles.add(read.cycle())) {
+            log.warn(
+                    "{} is read without Chronicle, and those entries are whole. The first read failed: {}",
+                    read.path(),
+                    why.toString());
         }
     }
 

@@ -120,6 +120,26 @@ class OddDocumentsTest {
     }
 
     @Test
+    void aSegmentThatIsReadWithoutChronicleIsNamedOnce() throws IOException {
+        ChronicleLogStore store = Logs.open(directory, Logs.SMALL.withCacheBytes(0));
+        for (long index = 1; index <= 8; index++) {
+            Logs.append(store, Logs.entries(index, index, 40_000));
+        }
+        Path segment = Logs.segments(directory).get(0);
+        Logs.overwrite(segment, SegmentWriter.HEADER, new byte[] {-1, -1, -1, -1, -1, -1, -1, -1});
+
+        List<String> said = Warnings.of(EntryReader.class, () -> {
+            assertThat(Logs.read(store, 1, 9)).hasSize(8);
+            assertThat(Logs.read(store, 1, 9)).hasSize(8);
+        });
+
+        assertThat(said)
+                .filteredOn(line -> line.startsWith(segment + " is read without Chronicle"))
+                .hasSize(1);
+        Logs.close(store);
+    }
+
+    @Test
     void aDocumentThatEndsWithItsFileIsRead() throws IOException {
         ChronicleLogStore store = Logs.open(directory, UNCACHED);
         Logs.append(store, Logs.entries(1, 1, 1_000));

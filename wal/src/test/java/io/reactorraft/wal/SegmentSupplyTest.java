@@ -2,6 +2,8 @@ package io.reactorraft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,6 +54,17 @@ class SegmentSupplyTest {
 
         assertThat(made).hasSize(1);
         assertThat(supply.filesAfter(1)).isEqualTo(1);
+    }
+
+    @Test
+    void anOldSegmentThatCannotBeDeletedIsNamed(@TempDir Path directory) throws IOException {
+        Path old = Files.createDirectories(directory.resolve("old/in the way")).getParent();
+        supply.delete(old);
+
+        assertThat(Warnings.of(SegmentSupply.class, this::runBackground))
+                .singleElement()
+                .asString()
+                .startsWith(old + " cannot be deleted, and the next start tries again");
     }
 
     @Test
