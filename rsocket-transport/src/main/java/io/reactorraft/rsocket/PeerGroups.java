@@ -144,7 +144,7 @@ final class PeerGroups {
     /** Tells the groups, and the log what is new. */
     void tell(Map<String, Objection> now, String address) {
         told.keySet().removeIf(groupId -> !groupId.isEmpty() && !named.contains(groupId));
-        Map<String, Set<String>> lines = new LinkedHashMap<>();
+        Map<Line, Set<String>> lines = new LinkedHashMap<>();
         if (named.isEmpty()) {
             now.values().stream().findFirst().ifPresent(objection -> tell("", objection, address, lines));
         }
@@ -164,7 +164,7 @@ final class PeerGroups {
      * Told once for each verdict, and when there is news of it: every redial meets the same one until somebody changes
      * something.
      */
-    private void tell(String groupId, Objection objection, String address, Map<String, Set<String>> lines) {
+    private void tell(String groupId, Objection objection, String address, Map<Line, Set<String>> lines) {
         Refusal refusal = objection.refusal();
         Told before = told.computeIfAbsent(
                 groupId, name -> new Told(new VerdictTimeout(wiring.config().maxRedialDelay())));
@@ -181,7 +181,7 @@ final class PeerGroups {
             verdictCame(groupId);
             before.last = refusal;
             lines.computeIfAbsent(
-                            "'" + wiring.selfId() + "' cannot talk to '" + peerId + "'%s: " + line,
+                            new Line("'" + wiring.selfId() + "' cannot talk to '" + peerId + "'", ": " + line),
                             text -> new TreeSet<>())
                     .add(groupId);
         } else if (refusal.isNewsAfter(last)) {
@@ -194,25 +194,29 @@ final class PeerGroups {
         }
     }
 
-    private String undecided(VerdictTimeout undecided, String line) {
-        return "'" + wiring.selfId() + "' and '" + peerId + "' have had no verdict on each other%s for "
-                + undecided.patience().toMillis() + " ms: " + line
-                + ". Nothing passes between them: look at the log of the one that is still starting, at its disk and its"
-                + " state machine, and start it again if it does not get on";
+    private Line undecided(VerdictTimeout undecided, String line) {
+        return new Line(
+                "'" + wiring.selfId() + "' and '" + peerId + "' have had no verdict on each other",
+                " for "
+                        + undecided.patience().toMillis() + " ms: " + line
+                        + ". Nothing passes between them: look at the log of the one that is still starting, at its disk and its"
+                        + " state machine, and start it again if it does not get on");
     }
 
-    private void warn(String line, Set<String> groupIds) {
+    private void warn(Line line, Set<String> groupIds) {
         if (groupIds.contains("")) {
-            wiring.warn("refused stranger", place(line, "")); // anybody who connects may claim to be one
+            wiring.warn("refused stranger", line.with("")); // anybody who connects may claim to be one
             return;
         }
         boolean isOfAll = wiring.groups().joined().size() == 1 || (named.size() > 1 && groupIds.containsAll(named));
-        LOG.warn(place(line, isOfAll ? "" : " in group " + quoted(groupIds)));
+        LOG.warn(line.with(isOfAll ? "" : " in group " + quoted(groupIds)));
     }
 
-    private static String place(String line, String where) {
-        int at = line.indexOf("%s");
-        return line.substring(0, at) + where + line.substring(at + 2);
+    /** A warning with a gap for the groups that it concerns. */
+    private record Line(String before, String after) {
+        String with(String groups) {
+            return before + groups + after;
+        }
     }
 
     private static String quoted(Set<String> groupIds) {

@@ -26,6 +26,14 @@ class RSocketTransportConfigTest {
     }
 
     @Test
+    void aTransportPromisesNoLargerMessagesThanAConnectionHolds() {
+        RSocketTransportConfig huge = defaults.withMaxQueuedBytes(1L << 30).withMaxMessageBytes(1 << 30);
+
+        assertThat(new RSocketTransport(defaults).maxMessageBytes()).isEqualTo(16 << 20);
+        assertThat(new RSocketTransport(huge).maxMessageBytes()).isEqualTo(64 << 20);
+    }
+
+    @Test
     void isNotChangedByItsWithers() {
         RSocketTransportConfig changed = defaults.withMaxQueuedMessages(7).withMaxConnections(8);
 

@@ -74,6 +74,17 @@ class RefusalsTest {
     }
 
     @Test
+    void namesAPeerAsItsIdIsWritten() {
+        TransportNode a = cluster.start("a");
+        TransportNode foreign = cluster.start(of("other", 0, "b%s"), RSocketTransportTest.freeAddress());
+
+        a.peers(a, foreign);
+
+        a.await("says why", node -> !log.containing("'a' cannot talk to").isEmpty());
+        assertThat(log.containing("'a' cannot talk to 'b%s': ")).hasSize(1);
+    }
+
+    @Test
     void keepsGenerationsApart() {
         TransportNode a = cluster.start("a");
         TransportNode later = cluster.start(of("cluster", 1, "b"), RSocketTransportTest.freeAddress());

@@ -20,7 +20,7 @@ import org.springframework.util.unit.DataSize;
  * @param leaseReads Whether lease reads trust the clocks of the members.
  * @param maxInflightMessages Append messages on their way to one follower.
  * @param maxInflightSize Size of the entries on their way to one follower.
- * @param maxAppendSize Size of the entries in one append message.
+ * @param maxAppendSize Size of the entries in one append message. Half of the transport's largest message caps it.
  * @param maxProposalSize Size of one command. A larger one is rejected.
  * @param maxPendingProposals Proposals that may wait for their outcome on this node.
  * @param maxPendingSize Size of the commands that may wait for their outcome on this node.
