@@ -49,21 +49,22 @@ final class LoopStart {
                         parts.proposals(),
                         parts.reads(),
                         parts.status(),
+                        new Eviction(node),
                         ticks);
-        HeldMessages messages = new HeldMessages(parts, filter, log);
+        SpareFollowers spares = new SpareFollowers(node, core);
+        HeldMessages messages = new HeldMessages(parts, filter, log, spares, core);
         ReadyPipeline pipeline = new ReadyPipeline(parts, messages, log);
         node.loop().readies().subscribe(pipeline);
         leases.begin(core);
         running.add(pipeline);
-        running.add(() -> messages.release(core));
+        running.add(messages::release);
         running.add(log::writeNotice);
-        join(filter, lostLeader);
+        join(new PeerGate(parts, filter, lostLeader, new PeerRequests<>(parts, recovery, spares)));
         return ticks;
     }
 
     /** Nobody is dialled before the group has joined the transport: its handshakes tell a cloned disk from the original. */
-    private void join(MessageFilter filter, LostLeader lostLeader) {
-        PeerGate gate = new PeerGate(parts, filter, lostLeader, new PeerRequests<>(parts, recovery));
+    private void join(PeerGate gate) {
         running.add(node.services().transport().join(node.groupId(), gate));
         if (parts.applier().state().index() > 0) {
             parts.configurations().dial();

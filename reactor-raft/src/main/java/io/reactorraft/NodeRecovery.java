@@ -246,14 +246,13 @@ final class NodeRecovery {
     RawNode core(long seed) {
         String group = settings.groupId();
         RaftConfig config = settings.config();
-        long carried = services.transport().maxMessageBytes() / 2; // the rest is for what frames each entry
         CoreConfig core = CoreConfig.builder(settings.id())
                 .groupId(group)
                 .electionTicks(config.electionTicks())
                 .heartbeatTicks(1)
                 .restTicks(config.restTicks())
                 .tickNanos(config.heartbeatInterval().toNanos())
-                .maxMessageBytes(Math.min(config.maxAppendBytes(), carried))
+                .maxMessageBytes(services.maxAppendBytes(config))
                 .maxUncommittedBytes(Math.min(config.maxPendingBytes(), Long.MAX_VALUE / 2) * 2)
                 .maxInflightMessages(config.maxInflightMessages())
                 .maxInflightBytes(config.maxInflightBytes())

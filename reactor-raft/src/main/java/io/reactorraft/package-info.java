@@ -38,10 +38,13 @@
  *   LogQueue               writes the log, then sends what that promises
  *   LogPiece               what is written together
  *   CommitNotices          has a new commit index wait for the next write
+ *   Eviction               which entries the log need not keep in memory
  *   RefusedAppends         what a full disk has refused
  *   PeerGate               takes what peers send
  *   MessageFilter          which messages may come in, and which may leave
  *   HeldMessages           which messages wait a little, since they are mostly not needed
+ *   SpareFollowers         which followers a busy leader does not need for its majority
+ *   SparingTrial           whether commits are faster while those wait
  *
  * Proposals
  *   Proposer               makes entries of commands, and reserves room

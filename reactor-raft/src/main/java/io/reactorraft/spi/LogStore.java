@@ -132,6 +132,12 @@ public interface LogStore {
     Mono<List<Entry>> read(String groupId, long from, long to, long maxBytes);
 
     /**
+     * Says that entries up to {@code upTo} (inclusive) are applied, and that no follower waits for them. A store need not keep them in
+     * memory, but must still {@link #read} them. Memory only, from any thread.
+     */
+    default void evict(String groupId, long upTo) {}
+
+    /**
      * Lets go of entries up to {@code upTo} (inclusive), in whole segments. Keeps what it must: everything after the
      * newest {@link #mark}, and what shares a segment with entries that some group still needs. A node asks for what lies
      * before the older of the two snapshots it keeps, less what slow followers may need.

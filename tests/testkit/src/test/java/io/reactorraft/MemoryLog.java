@@ -42,6 +42,7 @@ final class MemoryLog implements LogStore, LogView {
     private boolean marksRefused;
     private String lacks = "";
     private long held;
+    private long evicted;
     private boolean forgetful;
     private boolean neverCloses;
     private long maxEntryBytes = Long.MAX_VALUE;
@@ -290,6 +291,16 @@ final class MemoryLog implements LogStore, LogView {
         requireOpen();
         return reading.then(to - from > 1 ? rangeRead() : Mono.delay(Duration.ofMillis(1), scheduler))
                 .flatMap(late -> store.read(groupId, from, Math.min(to, from + 10), maxBytes));
+    }
+
+    @Override
+    public void evict(String groupId, long upTo) {
+        evicted = upTo;
+    }
+
+    /** What it was last told that it need not keep in memory. */
+    long evicted() {
+        return evicted;
     }
 
     @Override

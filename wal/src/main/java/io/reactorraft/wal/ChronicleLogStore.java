@@ -131,6 +131,11 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     @Override
+    public void evict(String groupId, long upTo) {
+        log().groups().get(groupId).view().evict(upTo);
+    }
+
+    @Override
     public Mono<Void> compact(String groupId, long upTo) {
         return submit(groupId, group -> (Work.Slow) writer -> writer.compact(group, upTo));
     }

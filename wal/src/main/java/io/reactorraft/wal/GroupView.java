@@ -110,6 +110,11 @@ final class GroupView implements LogView {
         cache.truncate(0);
     }
 
+    /** Nobody waits for entries up to this index. */
+    synchronized void evict(long upTo) {
+        cache.evict(upTo);
+    }
+
     /** Segments before {@code cycle} are gone. */
     synchronized void compact(int cycle) {
         long first = index.compact(cycle, terms.last() + 1);

@@ -3,10 +3,7 @@ package io.reactorraft.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.reactorraft.core.LogView;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.spi.Metric;
@@ -21,7 +18,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -342,25 +338,35 @@ class GroupCommitTest {
     }
 
     @Test
+    void evictedEntriesLeaveTheMemoryDownToAnEighthOfTheCacheAndAreStillRead() {
+        close();
+        store = Logs.open(directory, Logs.SMALL.withCacheBytes(80_000), disk);
+        Logs.append(store, Logs.entries(1, 60, 1_000));
+        LogView view = store.view(Logs.GROUP);
+
+        store.evict(Logs.GROUP, 20);
+        assertThat(view.entries(20, 21, 0)).isNull();
+        assertThat(view.entries(21, 61, 0)).hasSize(40);
+
+        store.evict(Logs.GROUP, 60);
+        assertThat(view.entries(50, 61, 0)).isNull();
+        assertThat(view.entries(51, 61, 0)).hasSize(10);
+        assertThat(Logs.read(store, 1, 61)).isEqualTo(Logs.entries(1, 60, 1_000));
+    }
+
+    @Test
     void aSlowSyncIsWarnedAbout() {
         close();
-        Logger logger = (Logger) LoggerFactory.getLogger(SyncTimer.class);
-        ListAppender<ILoggingEvent> said = new ListAppender<>();
-        said.start();
-        logger.addAppender(said);
-        logger.setLevel(Level.WARN);
-        logger.setAdditive(false);
-        store = Logs.open(directory, Logs.SMALL.withSlowSync(Duration.ZERO), disk);
-        append(1).block(Logs.SOON);
-        close();
-        logger.detachAppender(said);
-        logger.setLevel(null);
-        logger.setAdditive(true);
 
-        assertThat(said.list)
+        List<String> said = Warnings.of(SyncTimer.class, () -> {
+            store = Logs.open(directory, Logs.SMALL.withSlowSync(Duration.ZERO), disk);
+            append(1).block(Logs.SOON);
+            close();
+        });
+
+        assertThat(said)
                 .isNotEmpty()
-                .allSatisfy(event ->
-                        assertThat(event.getFormattedMessage()).contains("a sync of segment 19700101-0", "(slowSync)"));
+                .allSatisfy(line -> assertThat(line).contains("a sync of segment 19700101-0", "(slowSync)"));
     }
 
     private Mono<Void> append(long index) {

@@ -7,7 +7,7 @@ import io.reactorraft.spi.SnapshotStore;
 public final class UnsyncedStores {
     private static final Disk UNSYNCED = new Disk() {
         @Override
-        public void sync(Flush flush) {}
+        public void sync(Step flush) {}
     };
 
     private UnsyncedStores() {}

@@ -1,0 +1,31 @@
+package io.reactorraft;
+
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.Status;
+
+/** Tells the log which entries it need not keep in memory: those that are applied, and that all followers have. Loop only. */
+final class Eviction implements RunLoop.Turn {
+
+    /** The log is told once so many more entries are applied. */
+    static final int ENTRIES = 128;
+
+    private final NodeContext node;
+    private long toldAt;
+
+    Eviction(NodeContext node) {
+        this.node = node;
+    }
+
+    @Override
+    public boolean take(RawNode core) {
+        long upTo = core.appliedIndex();
+        if (upTo - toldAt >= ENTRIES) {
+            toldAt = upTo;
+            for (Status.PeerProgress member : core.progress().values()) {
+                upTo = Math.min(upTo, member.match());
+            }
+            node.services().log().evict(node.groupId(), upTo);
+        }
+        return false;
+    }
+}
