@@ -61,7 +61,10 @@ final class ClusterOptions {
                     + "which disk is measured.")
     private Path dir = Path.of("");
 
-    @Option(names = "--jvm", paramLabel = "FLAG", description = "One more JVM flag for the nodes; may be repeated.")
+    @Option(
+            names = "--jvm",
+            paramLabel = "FLAG",
+            description = "One more JVM flag for the nodes of all systems; may be repeated.")
     private String[] jvm = {};
 
     @Option(names = "--leases", description = "The group has lease reads.")
@@ -78,7 +81,7 @@ final class ClusterOptions {
             if (!peer.equals(ClusterRun.PEER)) {
                 require(yardstick != null, "--peer " + peer + " needs --yardstick, a built copy of the yardstick");
                 yardstick().require(peer);
-                require(jvm.length == 0, "--jvm reaches the nodes of " + ClusterRun.PEER + " alone: leave out --peer");
+                require(String.join("", jvm).indexOf(',') < 0, "the yardstick cannot pass on a --jvm with a comma");
             }
         }
     }

@@ -42,7 +42,7 @@ final class Yardstick {
     /** All levels of a peer, on a fresh cluster of its own. */
     List<ResultLine> levels(String peer, int[] inFlight, LoadShape shape, ClusterPlan plan, RunScope scope)
             throws InterruptedException {
-        return run(scope, levelCommand(peer, inFlight, shape, plan));
+        return run(scope, plan, levelCommand(peer, inFlight, shape, plan));
     }
 
     List<String> levelCommand(String peer, int[] inFlight, LoadShape shape, ClusterPlan plan) {
@@ -64,6 +64,7 @@ final class Yardstick {
     ResultLine failover(String peer, ClusterPlan plan, RunScope scope) throws InterruptedException {
         return run(
                         scope,
+                        plan,
                         List.of(
                                 directory.resolve("run.sh").toString(),
                                 peer,
@@ -74,7 +75,11 @@ final class Yardstick {
                 .get(0);
     }
 
-    private List<ResultLine> run(RunScope scope, List<String> command) throws InterruptedException {
+    private List<ResultLine> run(RunScope scope, ClusterPlan plan, List<String> words) throws InterruptedException {
+        List<String> command = new ArrayList<>(words);
+        if (!plan.jvmFlags().isEmpty()) {
+            command.add("jvm=" + String.join(",", plan.jvmFlags()));
+        }
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("RAFTBENCH_BUILD", directory.toString());

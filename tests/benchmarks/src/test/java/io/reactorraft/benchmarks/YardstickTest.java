@@ -51,6 +51,15 @@ class YardstickTest {
     }
 
     @Test
+    void runsWithTheSameFlagsAsOurs() throws Exception {
+        script("echo \"peer=x $6\"");
+        ClusterPlan flagged = new ClusterPlan(List.of(1, 2, 3), directory, List.of("-Xss1m", "-Xint"), 512, false);
+
+        assertThat(new Yardstick(directory).failover("other", flagged, scope).text("jvm"))
+                .isEqualTo("-Xss1m,-Xint");
+    }
+
+    @Test
     void aRunThatFailsIsShownWithWhatItSaid() throws Exception {
         script("echo peer=half; echo 'no leader within 60 s' >&2; exit 7");
         assertThatThrownBy(() -> new Yardstick(directory).levels("other", new int[] {1, 64}, SHAPE, plan(), scope))
