@@ -3,7 +3,7 @@ package io.reactorraft;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status;
 
-/** Tells the log which entries it need not keep in memory: those that are applied, and that all followers have. Loop only. */
+/** Tells the log that it need not keep applied entries in memory. A leader excepts those that a follower lacks. Loop only. */
 final class Eviction implements RunLoop.Turn {
 
     /** The log is told once so many more entries are applied. */

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Says which voters a busy leader does not need for its majority. New entries for those may wait, so that one message and one flush carry
  * many. {@link SparingTrial} says whether that pays.
  *
- * <p>Voters are taken in the order of their ids, until enough of them have all committed entries. The rest is spare. So one that fails is
+ * <p>The leader goes through the voters by id, until enough of them have all committed entries. The rest is spare. So one that fails is
  * replaced after one wait, and those that stand for election first after a {@link LostLeader} are not spared.
  *
  * <p><b>Threads.</b> Loop only, but for {@link #serves}.

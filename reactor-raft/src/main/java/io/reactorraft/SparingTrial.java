@@ -15,7 +15,7 @@ final class SparingTrial {
     /** Sparing loses its lead after so many lost trials at most. */
     private static final int MOST_LEAD = 4;
 
-    /** Then trials spare for some 3 % of the time. */
+    /** At this lead, trials spare for some 3 % of the time. */
     private static final int LEAST_LEAD = -2;
 
     /** Sparing has this part of the time that the plain commits took. */
@@ -56,7 +56,7 @@ final class SparingTrial {
         }
     }
 
-    /** One win makes up for all losses: the load may have changed. */
+    /** One win resets a negative lead, since the load may have changed. */
     private void judge(boolean hasWon) {
         lead = hasWon ? Math.min(Math.max(lead + 1, 0), MOST_LEAD) : Math.max(lead - 1, LEAST_LEAD);
         begin(Phase.BETWEEN_TRIALS, COMMITS << (lead > 0 ? lead : 1 - 2 * lead));

@@ -132,8 +132,8 @@ public interface LogStore {
     Mono<List<Entry>> read(String groupId, long from, long to, long maxBytes);
 
     /**
-     * Says that entries up to {@code upTo} (inclusive) are applied, and that no follower waits for them. A store need not keep them in
-     * memory, but must still {@link #read} them. Memory only, from any thread.
+     * Says that entries up to {@code upTo} (inclusive) are applied, and that this node need not send them to a follower. A store need
+     * not keep them in memory, but must still {@link #read} them. A later call may name a lower index. Memory only, from any thread.
      */
     default void evict(String groupId, long upTo) {}
 

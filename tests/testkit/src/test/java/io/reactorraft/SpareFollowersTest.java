@@ -78,9 +78,9 @@ class SpareFollowersTest {
     void theFirstToStandAfterTheLeaderHasEveryAcknowledgedWrite() {
         beginToSpare();
         write(5);
-        while (cluster.log(followers.get(1)).lastIndex() == cluster.log(leader).lastIndex()) {
-            write(1);
-        }
+        assertThat(cluster.log(followers.get(1)).lastIndex())
+                .as("the case")
+                .isLessThan(cluster.log(leader).lastIndex());
         cluster.kill(leader);
         cluster.nodes.remove(leader);
         followers.forEach(id -> cluster.network.tellGone(id, leader));
@@ -105,13 +105,13 @@ class SpareFollowersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void aTransferOfLeadershipLeavesNoFollowerBehind(int heir) {
+    @CsvSource({"0, 5", "0, 6", "1, 5", "1, 6"})
+    void aTransferOfLeadershipLeavesNoFollowerBehind(int heir, int writes) {
         beginToSpare();
-        write(5);
-        while (cluster.log(followers.get(1)).lastIndex() == cluster.log(leader).lastIndex()) {
-            write(1);
-        }
+        write(writes);
+        assertThat(cluster.log(followers.get(1)).lastIndex())
+                .as("the case")
+                .isLessThan(cluster.log(leader).lastIndex());
 
         Told<Leadership> transfer = Told.of(cluster.node(leader).transferLeadership(followers.get(heir)));
         cluster.pass(Duration.ofMillis(2));
@@ -125,7 +125,7 @@ class SpareFollowersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aFollowerWithCallersIsNotSpared(boolean reads) {
+    void aFollowerWithCallersIsNotSparedForAnElectionTimeout(boolean reads) {
         beginToSpare();
         RaftNode<String, Long> follower = cluster.node(followers.get(1));
         Told<?> call = reads ? Told.of(follower.read(() -> 1)) : Told.of(follower.propose("passed on"));
@@ -136,6 +136,27 @@ class SpareFollowersTest {
         write(20);
 
         assertThat(appendsTo(followers.get(1))).hasSize(20);
+        write(700);
+        assertThat(appendsTo(followers.get(1))).as("in the next trial").hasSizeLessThan(720);
+    }
+
+    @Test
+    void aLearnerIsNotSpared() {
+        cluster = new VirtualCluster(94, 4);
+        start();
+        Member learner = cluster.member(followers.get(2));
+        List<Member> target = new ArrayList<>(
+                cluster.nodes.keySet().stream().map(cluster::member).toList());
+        target.set(target.indexOf(learner), Member.learner(learner.id(), learner.address()));
+        Told<List<Member>> unused = Told.of(cluster.node(leader).membership().reconcile(target));
+        cluster.pass(Duration.ofSeconds(1));
+        write(SparingTrial.COMMITS + 1);
+        record();
+
+        write(20);
+
+        assertThat(appendsTo(followers.get(1))).hasSizeLessThan(20);
+        assertThat(appendsTo(followers.get(2))).hasSize(20);
     }
 
     @Test

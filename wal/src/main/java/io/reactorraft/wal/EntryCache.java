@@ -79,7 +79,7 @@ final class EntryCache {
 
     /**
      * Nobody waits for entries up to {@code upTo}. They go, as the collector would copy them again and again. But an eighth of the limit
-     * stays in use: a follower that becomes the leader then has what the others lack.
+     * stays in use: a follower that becomes the leader then mostly has what the others lack.
      */
     void evict(long upTo) {
         while (first < next && first <= upTo && bytes - cost(Objects.requireNonNull(get(first))) >= limitBytes / 8) {

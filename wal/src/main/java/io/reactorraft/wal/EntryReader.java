@@ -111,7 +111,7 @@ final class EntryReader implements AutoCloseable {
         warnedCycles.retainAll(segments.keySet());
         if (warnedCycles.add(read.cycle())) {
             log.warn(
-                    "{} is read without Chronicle, and those entries are whole. The first read failed: {}",
+                    "{} is read without Chronicle. The entries that were read are intact. The first attempt failed: {}",
                     read.path(),
                     why.toString());
         }

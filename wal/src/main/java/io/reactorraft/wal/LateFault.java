@@ -14,7 +14,7 @@ final class LateFault {
 
     private LateFault() {}
 
-    /** Throws the error now, if one waits for this thread. An array of arrays is always made by the runtime. */
+    /** Throws the error now, if one waits for this thread. No compiler inlines an array of arrays whose outer length is 0. */
     static void raise() {
         made = new byte[0][0];
     }
