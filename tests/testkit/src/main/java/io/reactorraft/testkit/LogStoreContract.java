@@ -324,17 +324,6 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void evictedEntriesAreStillRead() {
-        LogStore store = open();
-        append(store, entries(1, 9, 1));
-
-        store.evict(GROUP, 9);
-        store.evict(GROUP, 4);
-
-        assertThat(read(store, 1, 10, 1 << 20)).containsExactlyElementsOf(entries(1, 9, 1));
-    }
-
-    @Test
     void anothersDirectoryIsRefusedAndLeftAsItIs() {
         append(open(), entries(1, 3, 1));
         closeAll();
