@@ -58,7 +58,8 @@ class SegmentSupplyTest {
 
     @Test
     void anOldSegmentThatCannotBeDeletedIsNamed(@TempDir Path directory) throws IOException {
-        Path old = Files.createDirectories(directory.resolve("old/in the way")).getParent();
+        Path old = directory.resolve("old");
+        Files.createDirectories(old.resolve("in the way"));
         supply.delete(old);
 
         assertThat(Warnings.of(SegmentSupply.class, this::runBackground))
