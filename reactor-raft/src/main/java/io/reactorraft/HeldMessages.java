@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A new commit index by itself. The next append tells it, too. One that makes a configuration count leaves at once, since members
  *       that it removes hear nothing more.
- *   <li>New entries for {@link SpareFollowers}. Their appends are joined into one.
  *   <li>The question whether this node still leads, which reads wait for, to more members than it needs.
  * </ul>
  *
@@ -29,20 +28,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldMessages {
 
-    /** So much later at most a follower hears of a commit or an entry, or a read is answered while a voter is slow. */
+    /** So much later at most a follower hears of a commit, or a read is answered while a voter is slow. */
     static final Duration MOST_PATIENCE = Duration.ofMillis(5);
-
-    /** Appends are joined up to so many bytes, or up to {@link NodeServices#maxAppendBytes} if that is less. */
-    static final long MAX_JOINED_BYTES = 256 << 10;
 
     private final NodeContext node;
     private final MessageFilter filter;
     private final MemberDirectory members;
     private final NodeStatus status;
     private final LogQueue log;
-    private final RawNode core;
-    private final SpareFollowers spares;
-    private final long maxJoinedBytes;
+    private final Duration patience;
     private final Map<String, Message> appends = new HashMap<>();
     private final Map<String, Message> questions = new HashMap<>();
     private final Map<String, Long> toldCommits = new HashMap<>();
@@ -53,99 +47,63 @@ final class HeldMessages {
     private boolean isAnswerAwaited;
     private boolean isAnswerLate;
 
-    HeldMessages(NodeParts<?, ?> parts, MessageFilter filter, LogQueue log, SpareFollowers spares, RawNode core) {
+    HeldMessages(NodeParts<?, ?> parts, MessageFilter filter, LogQueue log) {
         this.node = parts.node();
         this.members = parts.directory();
         this.status = parts.status();
         this.filter = filter;
         this.log = log;
-        this.spares = spares;
-        this.core = core;
-        this.maxJoinedBytes = Math.min(MAX_JOINED_BYTES, node.services().maxAppendBytes(node.config()));
+        Duration mayBeLate = node.config().heartbeatInterval().dividedBy(2);
+        this.patience = mayBeLate.compareTo(MOST_PATIENCE) < 0 ? mayBeLate : MOST_PATIENCE;
     }
 
-    /** For how long a message is held at most. */
-    static Duration patience(RaftConfig config) {
-        return Duration.ofNanos(Math.min(config.heartbeatInterval().toNanos() / 2, MOST_PATIENCE.toNanos()));
-    }
-
-    /** Sends the message now or a little later, if the filter lets it leave. */
-    void send(Message message) {
+    /** Whether the message is to leave now. */
+    boolean mayLeave(Message message) {
         if (!filter.maySend(message)) {
-            return;
+            return false;
         }
+        String to = message.getTo();
         switch (message.getType()) {
-            case MSG_APPEND -> sendAppend(message);
-            case MSG_HEARTBEAT -> sendHeartbeat(message);
-            case MSG_READ_INDEX_RESPONSE -> sendReadIndex(message);
-            case MSG_TIMEOUT_NOW -> {
-                release(); // the next leader may need the spare followers
-                transmit(message);
+            case MSG_APPEND -> {
+                noticeConfiguration();
+                Long told = toldCommits.put(to, message.getCommit());
+                boolean onlyCommits = message.getEntriesCount() == 0 && told != null && told < message.getCommit();
+                if (onlyCommits && told >= log.configuredAt()) {
+                    return hold(appends, message);
+                }
+                appends.remove(to);
             }
-            default -> transmit(message);
+            case MSG_HEARTBEAT -> {
+                if (!message.getContext().isEmpty() && !isAsked(to)) {
+                    return hold(questions, message);
+                }
+                questions.remove(to);
+            }
+            case MSG_READ_INDEX_RESPONSE -> {
+                answered();
+                Message commit = appends.remove(to); // which the read there waits for
+                if (commit != null && filter.maySend(commit)) {
+                    transmit(commit);
+                }
+            }
+            default -> {
+                // it is always needed
+            }
         }
-    }
-
-    private void sendAppend(Message append) {
-        noticeConfiguration();
-        Long told = toldCommits.put(append.getTo(), append.getCommit());
-        boolean isSpare = spares.mayWait(append);
-        Message whole = withHeldEntries(append);
-        boolean onlyCommits = append.getEntriesCount() == 0 && told != null && told < append.getCommit();
-        if ((isSpare || onlyCommits) && told != null && told >= log.configuredAt()) {
-            hold(appends, whole);
-        } else {
-            transmit(whole);
-        }
-    }
-
-    /** Takes the append that is held for the same follower. If its entries cannot be joined with these, they are sent first. */
-    private Message withHeldEntries(Message append) {
-        Message held = appends.remove(append.getTo());
-        if (held == null || held.getEntriesCount() == 0 || held.getTerm() != append.getTerm()) {
-            return append;
-        }
-        boolean joins = held.getIndex() + held.getEntriesCount() == append.getIndex()
-                && (long) held.getSerializedSize() + append.getSerializedSize() <= maxJoinedBytes;
-        if (!joins) {
-            transmit(held);
-            return append;
-        }
-        return held.toBuilder()
-                .addAllEntries(append.getEntriesList())
-                .setCommit(Math.max(held.getCommit(), append.getCommit()))
-                .build();
-    }
-
-    private void sendHeartbeat(Message heartbeat) {
-        if (heartbeat.getContext().isEmpty() || isAsked(heartbeat.getTo())) {
-            questions.remove(heartbeat.getTo());
-            transmit(heartbeat);
-        } else {
-            hold(questions, heartbeat);
-        }
-    }
-
-    private void sendReadIndex(Message answer) {
-        answered();
-        spares.serves(answer.getTo());
-        Message awaited = appends.remove(answer.getTo()); // the read there waits for it
-        if (awaited != null && filter.maySend(awaited)) {
-            transmit(awaited);
-        }
-        transmit(answer);
+        return true;
     }
 
     private void transmit(Message message) {
         node.services().transport().send(node.groupId(), message);
     }
 
-    private void hold(Map<String, Message> held, Message message) {
+    private boolean hold(Map<String, Message> held, Message message) {
         held.put(message.getTo(), message);
         if (!isReleaseAwaited) {
             isReleaseAwaited = true;
-            node.loop().postLater(patience(node.config()), later -> releaseLate());
+            node.loop().postLater(patience, this::releaseLate);
         }
+        return false;
     }
 
     private boolean isAsked(String member) {
@@ -163,7 +121,6 @@ final class HeldMessages {
             others = new ArrayList<>(now.getVotersList());
             boolean isVoter = others.remove(node.settings().id());
             needed = isVoter && now.getVotersOutgoingCount() == 0 ? now.getVotersCount() / 2 : 0;
-            spares.configure(others, needed);
         }
     }
 
@@ -178,14 +135,14 @@ final class HeldMessages {
         }
     }
 
-    private void releaseLate() {
+    private void releaseLate(RawNode core) {
         isReleaseAwaited = false;
         isAnswerLate = isAnswerAwaited;
-        release();
+        release(core);
     }
 
     /** Sends all that is held, if this node still leads the term that it speaks of. */
-    void release() {
+    void release(RawNode core) {
         for (Map<String, Message> held : List.of(appends, questions)) {
             held.values().stream()
                     .filter(message -> core.role() == RaftRole.LEADER && message.getTerm() == core.term())

@@ -51,20 +51,20 @@ final class LoopStart {
                         parts.status(),
                         new Eviction(node),
                         ticks);
-        SpareFollowers spares = new SpareFollowers(node, core);
-        HeldMessages messages = new HeldMessages(parts, filter, log, spares, core);
+        HeldMessages messages = new HeldMessages(parts, filter, log);
         ReadyPipeline pipeline = new ReadyPipeline(parts, messages, log);
         node.loop().readies().subscribe(pipeline);
         leases.begin(core);
         running.add(pipeline);
-        running.add(messages::release);
+        running.add(() -> messages.release(core));
         running.add(log::writeNotice);
-        join(new PeerGate(parts, filter, lostLeader, new PeerRequests<>(parts, recovery, spares)));
+        join(filter, lostLeader);
         return ticks;
     }
 
     /** Nobody is dialled before the group has joined the transport: its handshakes tell a cloned disk from the original. */
-    private void join(PeerGate gate) {
+    private void join(MessageFilter filter, LostLeader lostLeader) {
+        PeerGate gate = new PeerGate(parts, filter, lostLeader, new PeerRequests<>(parts, recovery));
         running.add(node.services().transport().join(node.groupId(), gate));
         if (parts.applier().state().index() > 0) {
             parts.configurations().dial();

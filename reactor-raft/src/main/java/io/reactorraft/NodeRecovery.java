@@ -246,13 +246,14 @@ final class NodeRecovery {
     RawNode core(long seed) {
         String group = settings.groupId();
         RaftConfig config = settings.config();
+        long carried = services.transport().maxMessageBytes() / 2; // the rest is for what frames each entry
         CoreConfig core = CoreConfig.builder(settings.id())
                 .groupId(group)
                 .electionTicks(config.electionTicks())
                 .heartbeatTicks(1)
                 .restTicks(config.restTicks())
                 .tickNanos(config.heartbeatInterval().toNanos())
-                .maxMessageBytes(services.maxAppendBytes(config))
+                .maxMessageBytes(Math.min(config.maxAppendBytes(), carried))
                 .maxUncommittedBytes(Math.min(config.maxPendingBytes(), Long.MAX_VALUE / 2) * 2)
                 .maxInflightMessages(config.maxInflightMessages())
                 .maxInflightBytes(config.maxInflightBytes())

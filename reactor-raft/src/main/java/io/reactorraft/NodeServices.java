@@ -27,9 +27,4 @@ record NodeServices(
         metrics = SafeMetrics.of(metrics);
         tracing = SafeTracing.of(tracing);
     }
-
-    /** Bytes of the entries in one append. Half of what the transport carries is left for what frames each entry. */
-    long maxAppendBytes(RaftConfig config) {
-        return Math.min(config.maxAppendBytes(), transport.maxMessageBytes() / 2);
-    }
 }

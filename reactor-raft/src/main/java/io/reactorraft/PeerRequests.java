@@ -25,15 +25,13 @@ final class PeerRequests<R> {
     private final PendingProposals<R> proposals;
     private final ProposalBudget budget;
     private final NodeRecovery recovery;
-    private final SpareFollowers spares;
 
-    PeerRequests(NodeParts<?, R> parts, NodeRecovery recovery, SpareFollowers spares) {
+    PeerRequests(NodeParts<?, R> parts, NodeRecovery recovery) {
         this.node = parts.node();
         this.parts = parts;
         this.proposals = parts.proposals();
         this.budget = new ProposalBudget(node.config()); // its own: no subscriber here keeps other members from writing
         this.recovery = recovery;
-        this.spares = spares;
     }
 
     /** Asks whoever is at this address who it is, and how far it has come. The answer names one member. */
@@ -87,7 +85,6 @@ final class PeerRequests<R> {
         } catch (InvalidProtocolBufferException garbled) {
             return rejected("the request could not be read: " + garbled.getMessage());
         }
-        spares.serves(request.getFrom());
         long limit = TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMillis());
         Map<String, String> carrier = request.getTraceMap();
         return switch (request.getCallCase()) {

@@ -76,8 +76,8 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private void send(Message message) {
         if (message.getType() == MessageType.MSG_SNAPSHOT) {
             snapshots.transfers().send(message); // its bytes first, and then this message
-        } else {
-            messages.send(message);
+        } else if (messages.mayLeave(message)) {
+            node.services().transport().send(node.groupId(), message);
         }
     }
 

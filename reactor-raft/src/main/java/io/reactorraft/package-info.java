@@ -43,8 +43,6 @@
  *   PeerGate               takes what peers send
  *   MessageFilter          which messages may come in, and which may leave
  *   HeldMessages           which messages wait a little, since they are mostly not needed
- *   SpareFollowers         which followers a busy leader does not need for its majority
- *   SparingTrial           whether commits are faster while those wait
  *
  * Proposals
  *   Proposer               makes entries of commands, and reserves room
