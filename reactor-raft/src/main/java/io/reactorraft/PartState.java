@@ -5,7 +5,6 @@ import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.RuntimeState;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -19,10 +18,13 @@ final class PartState {
     private final Machine<?, ?> machine;
     private volatile boolean isUsed;
     private volatile @Nullable StateMachineUse use;
-    private @Nullable Mono<List<ByteBuffer>> first;
+    private final KeptState first;
+    private final KeptState afterEmptySnapshot;
 
     PartState(Machine<?, ?> machine) {
         this.machine = machine;
+        this.first = new KeptState(machine.state());
+        this.afterEmptySnapshot = new KeptState(machine.state());
     }
 
     Machine<?, ?> machine() {
@@ -53,18 +55,8 @@ final class PartState {
 
     /** The group begins with the part. What it begins with is kept, because a snapshot from before does not have it. */
     void begin(int version) {
-        if (first != null || isUsed) {
-            return;
-        }
-        try {
-            first = machine.state()
-                    .snapshot(version)
-                    .map(ReplicatedState::copy)
-                    .collectList()
-                    .cache();
-            first.subscribe(captured -> {}, failed -> {}); // whoever needs it is told
-        } catch (RuntimeException | Error failed) { // the part can take commands all the same
-            first = Mono.error(failed);
+        if (!isUsed) {
+            first.keep(version);
         }
     }
 
@@ -92,27 +84,18 @@ final class PartState {
 
     /** Replaces it by what a snapshot has of it. */
     Mono<Void> restore(Part captured, SnapshotContent content) {
+        boolean isNew = !isUsed;
         uses();
-        return machine.state()
-                .restore(content.ofStateMachine())
+        return afterEmptySnapshot
+                .load(content, isNew, Math.max(RuntimeState.FIRST_RULES, captured.getVersion()))
                 .onErrorMap(
                         error -> captured.getStateVersion() > knownVersion() && !content.hasFailed(),
                         error -> NewerRulesException.unreadable(
-                                "the part '" + name() + "'", captured.getStateVersion(), knownVersion(), error))
-                .then(content.wasRead())
-                .then();
+                                "the part '" + name() + "'", captured.getStateVersion(), knownVersion(), error));
     }
 
     /** The snapshot is from before the group had the part. */
     Mono<Void> beginAgain() {
-        Mono<List<ByteBuffer>> begun = first;
-        if (!isUsed) {
-            return Mono.empty();
-        }
-        return begun == null
-                ? Mono.error(new IllegalStateException(
-                        "the snapshot is from before the group had the part '" + name() + "': restart this member"))
-                : begun.flatMap(state ->
-                        machine.state().restore(Flux.fromIterable(state).map(ByteBuffer::asReadOnlyBuffer)));
+        return isUsed ? first.restore("the part '" + name() + "'") : Mono.empty();
     }
 }

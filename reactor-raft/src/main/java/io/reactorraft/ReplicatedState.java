@@ -47,6 +47,8 @@ final class ReplicatedState {
     private final Machines<?, ?> machines;
     private final StateMachine<?, ?> machine; // the application's own
     private final int knownRules;
+    private final KeptState first;
+    private final KeptState afterEmptySnapshot;
     private final RuntimeState runtime = new RuntimeState();
     private final TermStarts terms = new TermStarts();
     private volatile Roster roster = Roster.EMPTY;
@@ -61,6 +63,8 @@ final class ReplicatedState {
         this.machines = machines;
         this.machine = machines.own().state();
         this.knownRules = Math.max(RuntimeState.FIRST_RULES, machine.version());
+        this.first = new KeptState(machine);
+        this.afterEmptySnapshot = new KeptState(machine);
     }
 
     /**
@@ -334,8 +338,11 @@ final class ReplicatedState {
     private Mono<Void> restoreNothing(SnapshotMetadata snapshot, SnapshotContent parts) {
         GroupState group = snapshot.getGroup();
         boolean hadCommands = group.hasHadCommands() ? group.getHadCommands() : !isFirst();
-        if (!hadCommands && !isUsed) {
-            return Mono.empty(); // the state with which the machine begins is the right one
+        if (!hadCommands) { // the state with which the machine begins is the right one
+            if (!hasCommands) {
+                first.keep(RuntimeState.FIRST_RULES);
+            }
+            return isUsed && !isElectionOnly() ? first.restore("a state machine") : Mono.empty();
         }
         if (group.getHadCommands() && !isElectionOnly()) {
             return Mono.error(new StartRefusedException(
@@ -359,9 +366,11 @@ final class ReplicatedState {
             return Mono.error(new NewerRulesException(
                     "the snapshot holds the state of a state machine, and this member was built without one"));
         }
+        boolean isNew = !isUsed;
         isUsed = true;
         hasCommands |= !group.hasHadCommands() || group.getHadCommands();
-        return machine.restore(parts.ofStateMachine())
+        return afterEmptySnapshot
+                .load(parts, isNew, Math.max(RuntimeState.FIRST_RULES, RuntimeState.rulesOf(group)))
                 .onErrorMap(
                         error -> group.getStateVersion() > knownRules && !parts.hasFailed(),
                         error -> NewerRulesException.unreadable(

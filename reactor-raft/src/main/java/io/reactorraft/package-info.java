@@ -72,6 +72,7 @@
  *   ElectionOnly           the state machine of a node without one
  *   Machines               all state machines of the node, each a Machine with its codecs
  *   PartState              one part beside the application's own state
+ *   KeptState              a state that a snapshot stands for without holding its bytes
  *   StateMachineUse        keeps two nodes from using one state machine object
  *   SettingsAgreement      has the leader propose settings, rules and the time
  *   KnownRules             the rules that all members know

@@ -210,9 +210,17 @@ final class VirtualCluster {
         Journal journal = new Journal(id);
         journal.version = rules.getOrDefault(id, 1);
         journal.first = first;
+        RaftNode<String, Long> node = create(id, new Machines<>(program(id, journal), partsOf(id)));
+        machines.put(id, journal);
+        node.closed().subscribe(ending -> journal.ending = ending, failure -> journal.failure = failure);
+        return node;
+    }
+
+    /** A node with state machines of the test's own. */
+    <C, R> RaftNode<C, R> create(String id, Machines<C, R> program) {
         AtomicBoolean dead = new AtomicBoolean();
         deaths.put(id, dead);
-        RaftNode<String, Long> node = VirtualNode.create(
+        return VirtualNode.create(
                 new VirtualNode.Place(
                         member(id),
                         List.copyOf(members),
@@ -229,7 +237,7 @@ final class VirtualCluster {
                                 value,
                                 (before, now) -> metric.kind() == Metric.Kind.COUNTER ? before + now : now),
                         tracing),
-                new Machines<>(program(id, journal), partsOf(id)),
+                program,
                 new VirtualNode.Clockwork(
                         time,
                         time,
@@ -238,9 +246,6 @@ final class VirtualCluster {
                                 .plus(clocks.getOrDefault(id, Duration.ZERO)),
                         () -> time.now(TimeUnit.NANOSECONDS) + jumped.getOrDefault(id, 0L),
                         seed * 31 + id.hashCode() + 1_000_003L * (starts.merge(id, 1, Integer::sum) - 1)));
-        machines.put(id, journal);
-        node.closed().subscribe(ending -> journal.ending = ending, failure -> journal.failure = failure);
-        return node;
     }
 
     RaftNode<String, Long> node(String id) {
