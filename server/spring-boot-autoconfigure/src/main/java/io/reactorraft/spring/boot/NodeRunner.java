@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Opens the node when the application starts, before all else, so that the log is read back while the rest starts. {@link
- * NodeReadiness} waits for it. Stops it after all else, when {@link NodeLifecycle} has given leadership up.
+ * NodeReadiness} waits for it. {@link NodeStop} stops it after all else.
  *
  * <p>A thread keeps the process alive meanwhile, as that of a web server does.
  *
@@ -27,10 +27,11 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
     private final RaftNode<?, ?> node;
     private final CountDownLatch end = new CountDownLatch(1);
     private final Timeouts timeouts;
+    private final Shutdown shutdown;
     private final Consumer<@Nullable Throwable> endedByItself;
     private @Nullable Mono<Void> opened;
     private volatile boolean hasOpened;
-    private volatile boolean stopping;
+    private volatile boolean pastItsPhase;
     private volatile boolean stopped;
     private volatile @Nullable String ended;
 
@@ -52,7 +53,7 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
      *
      * @param endedByItself is called on a thread of the node's, with what it failed with; null: it was removed from its group
      */
-    NodeRunner(RaftNode<?, ?> node, Timeouts timeouts, Consumer<@Nullable Throwable> endedByItself) {
+    NodeRunner(RaftNode<?, ?> node, Timeouts timeouts, Shutdown shutdown, Consumer<@Nullable Throwable> endedByItself) {
         if (node.status() == null) { // that of a mock
             throw new InvalidRaftPropertyException(
                     "reactor-raft.enabled",
@@ -63,6 +64,7 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
         }
         this.node = node;
         this.timeouts = timeouts;
+        this.shutdown = shutdown;
         this.endedByItself = endedByItself;
     }
 
@@ -113,7 +115,7 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
 
     /** Refuses to start a context again whose node has ended. */
     void requireNotStopped() {
-        if (stopping) {
+        if (shutdown.hasBegun()) {
             throw new IllegalStateException(
                     "The Raft node was stopped with its application context, and cannot start again."
                             + " Close this context and make a new one.");
@@ -147,14 +149,14 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
     }
 
     private void ended(Ending ending) {
-        if (!stopping && ending == Ending.REMOVED) { // else the application has stopped the node itself
+        if (!shutdown.hasBegun() && ending == Ending.REMOVED) { // else the application has stopped the node itself
             ended = "the node was removed from its group";
             endedByItself.accept(null);
         }
     }
 
     private void failed(Throwable failure) {
-        if (!stopping) {
+        if (!shutdown.hasBegun()) {
             ended = "the node failed: " + failure.getMessage();
             endedByItself.accept(failure);
         }
@@ -174,37 +176,42 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
 
     /** The application begins to stop. The node goes on until {@link #end}. */
     void leave() {
-        stopping = true;
+        shutdown.begin();
     }
 
     /** Ends the node. Never fails. */
     Mono<Void> end() {
-        stopping = true;
+        shutdown.begin();
         stopped = true;
         NODES.remove(this);
         end.countDown();
-        return node.stop();
+        return node.stop().timeout(timeouts.stop(), Mono.empty());
     }
 
-    /** After a failed start of the application, nobody else ends the node. */
+    boolean hasEnded() {
+        return stopped;
+    }
+
+    /** Whether the context has stopped all beans with a life cycle. */
+    boolean isPastItsPhase() {
+        return pastItsPhase;
+    }
+
+    /** The start of the application may fail before there is a {@link NodeStop}. */
     @Override
     public void destroy() {
-        end().block(timeouts.stop());
+        end().toFuture().join();
     }
 
     @Override
     public void stop() {
-        stop(() -> {});
-    }
-
-    @Override
-    public void stop(Runnable callback) {
-        end().doFinally(signal -> callback.run()).subscribe();
+        shutdown.begin();
+        pastItsPhase = true;
     }
 
     @Override
     public boolean isRunning() {
-        return opened != null && !stopped;
+        return opened != null && !pastItsPhase && !stopped;
     }
 
     @Override

@@ -16,8 +16,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -40,6 +42,11 @@ public class RaftAutoConfiguration {
         return new LeaderOnlyProcessor();
     }
 
+    @Bean
+    static DestructionOrder raftDestructionOrder(ConfigurableListableBeanFactory beans) {
+        return new DestructionOrder(beans);
+    }
+
     /** The bean has a full name, because Spring would give the short one to a class {@code RaftConfig} of the application. */
     @Bean("io.reactorraft.RaftConfig")
     @ConditionalOnMissingBean
@@ -50,7 +57,7 @@ public class RaftAutoConfiguration {
         return NodeConfig.isTuned(environment, files) ? NodeConfig.of(tuning.getObject()) : RaftConfig.defaults();
     }
 
-    /** The node. {@link NodeLifecycle} ends it, not the container's guess at a method of that name. */
+    /** The node. {@link NodeStop} ends it, not the container's guess at a method of that name. */
     @Bean(name = NodeTypes.NODE, destroyMethod = "")
     @ConditionalOnMissingBean(RaftNode.class)
     RaftNode<?, ?> raftNode(
@@ -104,12 +111,27 @@ public class RaftAutoConfiguration {
     }
 
     @Bean
+    Shutdown raftShutdown(ConfigurableApplicationContext context) {
+        return new Shutdown(context::isClosed);
+    }
+
+    @Bean
     NodeRunner raftNodeRunner(
-            RaftNode<?, ?> node, RaftProperties properties, RaftConfig config, ApplicationContext application) {
+            RaftNode<?, ?> node,
+            RaftProperties properties,
+            RaftConfig config,
+            Shutdown shutdown,
+            ApplicationContext application) {
         boolean keepsAlive = application.getEnvironment().getProperty("spring.main.keep-alive", Boolean.class, true);
         NodeRunner.Timeouts timeouts =
                 new NodeRunner.Timeouts(properties.startTimeout(), config.stopGrace(), keepsAlive);
-        return new NodeRunner(node, timeouts, new NodeEnding(application, properties, System::exit));
+        return new NodeRunner(node, timeouts, shutdown, new NodeEnding(application, properties, System::exit));
+    }
+
+    @Bean
+    @Lazy(false)
+    NodeStop raftNodeStop(NodeRunner runner, DestructionOrder others, Shutdown shutdown) {
+        return new NodeStop(runner, others, shutdown);
     }
 
     @Bean

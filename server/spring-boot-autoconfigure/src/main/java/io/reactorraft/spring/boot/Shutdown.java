@@ -1,0 +1,50 @@
+package io.reactorraft.spring.boot;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The shutdown of the application, for beans that take locks or have to give locks back. On any thread. */
+final class Shutdown {
+    private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
+
+    private final BooleanSupplier isContextClosing;
+    private final List<Supplier<Mono<Void>>> lastWork = new CopyOnWriteArrayList<>();
+    private volatile boolean begun;
+
+    Shutdown(BooleanSupplier isContextClosing) {
+        this.isContextClosing = isContextClosing;
+    }
+
+    /** True from the first moment of the context's {@code close()}, before any listener or bean hears of it. */
+    boolean hasBegun() {
+        return begun || isContextClosing.getAsBoolean();
+    }
+
+    /** For a context that is stopped and not closed, or whose start has failed. */
+    void begin() {
+        begun = true;
+    }
+
+    /**
+     * Has the node wait for this work. The work begins when the application's executors and other beans
+     * are destroyed. The node still takes requests then. The work must not block, and has to limit its own time.
+     */
+    void beforeNodeStops(Supplier<Mono<Void>> work) {
+        lastWork.add(work);
+    }
+
+    /** Runs all that work side by side. Never fails. */
+    Mono<Void> runLastWork() {
+        return Flux.fromIterable(lastWork)
+                .flatMap(work -> Mono.defer(work)
+                        .doOnError(failed -> LOG.warn("The last work before the Raft node stops has failed", failed))
+                        .onErrorComplete())
+                .then();
+    }
+}
