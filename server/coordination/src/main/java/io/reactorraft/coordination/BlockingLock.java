@@ -18,26 +18,26 @@ final class BlockingLock implements Lock {
 
     @Override
     public void lock() {
-        takeUninterrupted(ThreadHolds.FOR_EVER);
+        takeUninterrupted(Patience.UNLIMITED);
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
         requireMayWait();
         requireNotInterrupted();
-        threads.take(name, ThreadHolds.FOR_EVER, true);
+        threads.take(name, Patience.UNLIMITED, true);
     }
 
     @Override
     public boolean tryLock() {
-        return takeUninterrupted(0);
+        return takeUninterrupted(Patience.NONE);
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         requireMayWait();
         requireNotInterrupted();
-        return threads.take(name, Math.max(0, unit.toNanos(time)), true);
+        return threads.take(name, new Patience(Math.max(0, unit.toNanos(time))), true);
     }
 
     @Override
@@ -54,10 +54,10 @@ final class BlockingLock implements Lock {
         throw new UnsupportedOperationException("a lock of the group has no conditions");
     }
 
-    private boolean takeUninterrupted(long patienceNanos) {
+    private boolean takeUninterrupted(Patience patience) {
         requireMayWait();
         try {
-            return threads.take(name, patienceNanos, false);
+            return threads.take(name, patience, false);
         } catch (InterruptedException impossible) {
             throw new AssertionError(impossible);
         }

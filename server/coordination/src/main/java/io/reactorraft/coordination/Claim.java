@@ -13,13 +13,18 @@ import reactor.core.publisher.Sinks;
 final class Claim {
     private final Kind kind;
     private final String name;
-    private final boolean ifFree;
-    private final boolean byThread;
+    private final Patience patience;
+    private final @Nullable Thread thread;
+    private final Sinks.Empty<Void> taken = Sinks.empty();
+    private final Sinks.Empty<Void> returned = Sinks.empty();
     private final Sinks.One<Grant> granted = Sinks.one();
     private final Sinks.One<RaftException> lost = Sinks.one();
     private final Sinks.Empty<Void> released = Sinks.empty();
     private @Nullable Grant grant; // written before the state, and read after it
     private volatile State state = State.ASKED;
+    private volatile boolean isTaken;
+    private volatile @Nullable RaftException loss;
+    private @Nullable Throwable obstacle;
     private long number;
     private long session;
 
@@ -27,21 +32,25 @@ final class Claim {
         /** Nobody knows yet, or others have the name. */
         ASKED,
         HELD,
-        /** It was given back, or up, or lost. */
+        /** It was refused, given back, or lost. */
         OVER
     }
 
     /**
      * Begins with a question that was not asked yet.
      *
-     * @param ifFree whether to give up if somebody has the name
-     * @param byThread whether the name guards work that nobody can cancel
+     * @param thread holds the name, and does work that nobody can cancel; null: a subscription holds the name
      */
-    Claim(Kind kind, String name, boolean ifFree, boolean byThread) {
-        this.byThread = byThread;
+    Claim(Kind kind, String name, Patience patience, @Nullable Thread thread) {
         this.kind = kind;
         this.name = name;
-        this.ifFree = ifFree;
+        this.patience = patience;
+        this.thread = thread;
+    }
+
+    /** A claim of the calling thread or of a subscription, which waits without a limit or not at all. */
+    Claim(Kind kind, String name, boolean ifFree, boolean byThread) {
+        this(kind, name, ifFree ? Patience.NONE : Patience.UNLIMITED, byThread ? Thread.currentThread() : null);
     }
 
     Kind kind() {
@@ -52,12 +61,17 @@ final class Claim {
         return name;
     }
 
-    boolean ifFree() {
-        return ifFree;
+    Patience patience() {
+        return patience;
     }
 
-    boolean byThread() {
-        return byThread;
+    boolean ifFree() {
+        return patience.isNone();
+    }
+
+    @Nullable
+    Thread thread() {
+        return thread;
     }
 
     State state() {
@@ -85,12 +99,44 @@ final class Claim {
         return granted.asMono();
     }
 
-    /** Why the name was lost, on the owner's thread, which waits until all subscribers have returned. */
+    /** Emits once the name is granted or refused, or the caller has given up. */
+    Mono<Boolean> decided() {
+        return Mono.firstWithSignal(granted().then().onErrorComplete(), returned()).thenReturn(true);
+    }
+
+    /** Completes when the group first says that somebody else has the name. */
+    Mono<Void> taken() {
+        return taken.asMono();
+    }
+
+    /** Whether the group has said that somebody else has the name. On any thread. */
+    boolean isTaken() {
+        return isTaken;
+    }
+
+    /** Why the group could not be asked the last time; null: no question has failed. */
+    @Nullable
+    Throwable obstacle() {
+        return obstacle;
+    }
+
+    /** Why the name was lost, on the owner's thread: leave that thread before any work is cancelled. */
     Mono<RaftException> lost() {
         return lost.asMono();
     }
 
-    /** Completes once the group has the name back, or the first try to say so has failed. */
+    /** Why the name was lost; null: the owner's thread knows of no loss. On any thread. */
+    @Nullable
+    RaftException loss() {
+        return loss;
+    }
+
+    /** Completes once the caller has released the claim. No work runs under the claim any more. */
+    Mono<Void> returned() {
+        return returned.asMono();
+    }
+
+    /** Completes once the group has the name back, or the first try to say so has failed. A name that was never granted counts as back. */
     Mono<Void> released() {
         return released.asMono();
     }
@@ -110,17 +156,38 @@ final class Claim {
         granted.tryEmitValue(made);
     }
 
+    void noteTaken() {
+        isTaken = true;
+        taken.tryEmitEmpty();
+    }
+
+    void noteObstacle(Throwable why) {
+        obstacle = why;
+    }
+
+    /** Has no effect once the name was granted. */
     void refuse(Throwable why) {
-        granted.tryEmitError(why);
+        if (state == State.ASKED) {
+            state = State.OVER;
+            granted.tryEmitError(why);
+        }
     }
 
     void end() {
         state = State.OVER;
+        returned.tryEmitEmpty();
+        if (grant == null) {
+            confirmRelease();
+        }
     }
 
+    /** Has an effect only while the name is held. */
     void lose(RaftException why) {
-        state = State.OVER;
-        lost.tryEmitValue(why);
+        if (state == State.HELD) {
+            loss = why;
+            state = State.OVER;
+            lost.tryEmitValue(why);
+        }
     }
 
     void confirmRelease() {

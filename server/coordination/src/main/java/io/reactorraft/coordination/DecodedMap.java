@@ -7,18 +7,18 @@ import java.util.Collections;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the stored entries of a map, and decodes only what is new. One thread at a time. */
 final class DecodedMap<V> {
     private final ByteString prefix;
-    private final Function<Versioned, Entry<V>> decoder;
+    private final BiFunction<String, Versioned, Entry<V>> decoder;
     private @Nullable SortedTree followed;
     private Map<String, Entry<V>> entries = Map.of();
     private long newestRevision;
 
-    DecodedMap(ByteString prefix, Function<Versioned, Entry<V>> decoder) {
+    DecodedMap(ByteString prefix, BiFunction<String, Versioned, Entry<V>> decoder) {
         this.prefix = prefix;
         this.decoder = decoder;
     }
@@ -47,7 +47,7 @@ final class DecodedMap<V> {
             String key = each.key().substring(prefix.size()).toStringUtf8();
             Entry<V> known = entries.get(key);
             boolean isKnown = known != null && known.revision() == each.value().revision();
-            decoded.put(key, isKnown ? known : decoder.apply(each.value()));
+            decoded.put(key, isKnown ? known : decoder.apply(key, each.value()));
         });
         return Collections.unmodifiableMap(decoded);
     }

@@ -9,40 +9,48 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** The sessions of clients, as one node of the group offers them. The group has all of their state; this only waits with them. */
 final class GroupSessions implements ClientSessions {
     /** Of those that wait for a name, so many are shown. */
     static final int MAX_SHOWN = 100;
 
+    /** A member that cannot catch up with the group for so long sends its waiting clients to other members. An election is shorter. */
+    static final Duration LONGEST_SILENCE = Duration.ofSeconds(5);
+
+    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Group group;
     private final Workers workers;
-    private final SessionExpiry expiry;
     private final WaitingClients waiting = new WaitingClients();
+    private final Attachment attachment;
+    private final Mono<Answer> outOfTouch;
 
     GroupSessions(Group group, Workers workers) {
         this.group = group;
         this.workers = workers;
-        this.expiry = new SessionExpiry(group, workers, LocalCoordination.SESSION_TIME);
+        this.attachment = new Attachment(group, workers, LocalCoordination.SESSION_TIME, List.of(waiting));
+        this.outOfTouch = outOfTouch(group, workers);
     }
 
     /** Does nothing until the node runs, and ends with it. */
     GroupSessions start() {
-        group.ready()
-                .then(group.read(Consistency.STALE, state -> {
-                    state.listen(waiting);
-                    return true;
-                }))
-                .retryWhen(workers.retry()) // the replica may have halted
-                .takeUntilOther(group.ended())
-                .subscribe(listening -> expiry.start(), ended -> {}); // told below
-        group.ended().subscribe(ended -> {}, impossible -> {}, () -> {
-            expiry.end();
-            waiting.end();
-        });
+        attachment.start(() -> {}, waiting::end);
         return this;
+    }
+
+    /** Fails once this replica may miss a grant, and never emits. All waiting clients share one series of reads. */
+    private static Mono<Answer> outOfTouch(Group group, Workers workers) {
+        Mono<Boolean> silent = Mono.error(() -> new RaftException.OutcomeUnknown("this member has not caught up with a leader for "
+                + LONGEST_SILENCE.toSeconds() + " s. The request keeps its place in the queue: repeat it on another member"));
+        return Mono.delay(LOOK_INTERVAL, workers.owner())
+                .flatMap(look -> group.read(Consistency.LINEARIZABLE, state -> true).onErrorComplete())
+                .repeat()
+                .timeout(LONGEST_SILENCE, silent, workers.owner())
+                .share()
+                .then(Mono.never());
     }
 
     @Override
@@ -76,13 +84,19 @@ final class GroupSessions implements ClientSessions {
         }
         HeldNames.Request waits = new HeldNames.Request(request.session(), request.number());
         return Mono.usingWhen(
-                Mono.fromSupplier(() -> waiting.add(waits)), // first, since the grant may overtake the answer
+                Mono.fromSupplier(() -> listenFor(waits)), // first, since the grant may overtake the answer
                 told -> propose(Commands.acquire(request, false))
-                        .switchIfEmpty(told.asMono()
+                        .switchIfEmpty(Mono.firstWithSignal(told.asMono(), outOfTouch)
                                 .publishOn(workers.signals())
                                 .flatMap(answer -> checked(request, answer))
                                 .timeout(patience, giveUp(request), workers.signals())),
                 told -> Mono.fromRunnable(() -> waiting.remove(waits, told)));
+    }
+
+    private Sinks.One<Answer> listenFor(HeldNames.Request request) {
+        Sinks.One<Answer> told = waiting.add(request);
+        attachment.listen();
+        return told;
     }
 
     private Mono<Answer> takeIfFree(Request request) {

@@ -2,32 +2,37 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Kind;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The leaderships that this process has or wants, one claim for each name, however many ask for it. */
+/**
+ * The leaderships that this process has or wants. All work for one name shares a claim, which is released when the last work has ended.
+ * Thread-safe; no code of the application runs under the monitor.
+ */
 final class Leaderships {
     private final Owner owner;
     private final Workers workers;
-    private final Map<String, Candidacy> candidacies = new ConcurrentHashMap<>();
 
-    /** One leadership that this process has or wants. */
-    private final class Candidacy {
-        private final Flux<Optional<Grant>> terms;
-        private volatile @Nullable Claim claim;
+    /** The last candidacy of a name is the current one. Those before it are lost, and some of their work is still ending. */
+    private final Map<String, Deque<Candidacy>> candidacies = new HashMap<>();
 
-        Candidacy(String name) {
-            terms = stand(name, this);
-        }
+    /** A claim, and how many runs of work share it. */
+    private static final class Candidacy {
+        private final Claim claim;
+        private int runs;
 
-        Claim begin(String name) {
-            Claim next = owner.claim(new Claim(Kind.LEADERSHIP, name, false, false));
-            claim = next;
-            return next;
+        Candidacy(Claim claim) {
+            this.claim = claim;
         }
     }
 
@@ -36,41 +41,67 @@ final class Leaderships {
         this.workers = workers;
     }
 
-    /**
-     * Emits each leadership, and then its end, on the owner's thread, which waits until all subscribers have returned. Completes when the
-     * node has ended.
-     */
-    Flux<Optional<Grant>> of(String name) {
-        return Flux.defer(() -> candidacies.computeIfAbsent(name, Candidacy::new).terms)
-                .cancelOn(workers.owner())
-                .subscribeOn(workers.owner());
+    /** As {@link Election#whileLeader}. */
+    <T> Flux<T> run(String name, Function<? super Grant, ? extends Publisher<? extends T>> source) {
+        return Flux.usingWhen(
+                        Mono.fromSupplier(() -> new Work<T>(join(name), source, workers)),
+                        Leaderships::untilLoss,
+                        work -> work.ended()
+                                .then(Mono.fromRunnable(() -> leave(work.claim())))
+                                .publishOn(workers.signals()))
+                .repeat(() -> !owner.isEnding());
     }
 
-    /** What this process has of the leadership now, as far as it can know. On any thread. */
+    private static <T> Flux<T> untilLoss(Work<T> work) {
+        return work.claim()
+                .granted()
+                .onErrorComplete(RaftException.Stopped.class)
+                .flatMapMany(grant -> work.begin(grant).concatWith(Flux.never()).takeUntilOther(work.lost()));
+    }
+
+    /** What this process has of the leadership now, as far as it can know. */
     Optional<Grant> current(String name) {
-        Candidacy candidacy = candidacies.get(name);
-        Claim claim = candidacy == null ? null : candidacy.claim;
+        Claim claim = latest(name);
         return claim != null && owner.holds(claim) ? Optional.ofNullable(claim.grant()) : Optional.empty();
     }
 
-    private Flux<Optional<Grant>> stand(String name, Candidacy candidacy) {
-        return Flux.usingWhen(
-                        Mono.fromSupplier(() -> candidacy.begin(name)),
-                        Leaderships::term,
-                        owner::release,
-                        (claim, error) -> owner.release(claim),
-                        owner::release)
-                .repeat()
-                .onErrorResume(RaftException.Stopped.class, ended -> Flux.empty())
-                .onErrorResume(error -> Flux.<Optional<Grant>>error(error).subscribeOn(workers.signals()))
-                .doFinally(end -> candidacies.remove(name))
-                .replay(1)
-                .refCount();
+    /** Completes once all work that has lost this leadership has ended. */
+    Mono<Void> lostWorkEnded(String name) {
+        List<Mono<Void>> ending = ending(name);
+        return ending.isEmpty() ? Mono.empty() : Mono.when(ending).publishOn(workers.signals());
     }
 
-    private static Flux<Optional<Grant>> term(Claim claim) {
-        Mono<Optional<Grant>> begins = claim.granted().map(Optional::of);
-        Mono<Optional<Grant>> ends = claim.lost().map(why -> Optional.empty());
-        return begins.concatWith(ends);
+    private synchronized List<Mono<Void>> ending(String name) {
+        return candidacies.getOrDefault(name, new ArrayDeque<>()).stream()
+                .filter(each -> each.claim.state() == Claim.State.OVER)
+                .map(each -> each.claim.returned())
+                .toList();
+    }
+
+    private synchronized @Nullable Claim latest(String name) {
+        Deque<Candidacy> all = candidacies.get(name);
+        return all == null ? null : all.getLast().claim;
+    }
+
+    private synchronized Claim join(String name) {
+        Deque<Candidacy> all = candidacies.computeIfAbsent(name, first -> new ArrayDeque<>(1));
+        if (all.isEmpty() || all.getLast().claim.state() == Claim.State.OVER) {
+            all.add(new Candidacy(owner.claim(new Claim(Kind.LEADERSHIP, name, Patience.UNLIMITED, null))));
+        }
+        all.getLast().runs++;
+        return all.getLast().claim;
+    }
+
+    private synchronized void leave(Claim claim) {
+        Deque<Candidacy> all = Objects.requireNonNull(candidacies.get(claim.name()));
+        Candidacy left =
+                all.stream().filter(each -> each.claim == claim).findFirst().orElseThrow();
+        if (--left.runs == 0) {
+            all.remove(left);
+            if (all.isEmpty()) {
+                candidacies.remove(claim.name());
+            }
+            owner.release(claim);
+        }
     }
 }

@@ -1,8 +1,8 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.Codec;
-import io.reactorraft.Consistency;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import reactor.core.publisher.Flux;
 
@@ -17,7 +17,8 @@ final class LocalCoordination implements Coordination {
     private final ThreadHolds threads;
     private final Views views;
     private final Leaderships leaderships;
-    private final SessionExpiry expiry;
+    private final UpdateQueues updates;
+    private final Attachment attachment;
 
     LocalCoordination(Group group, Workers workers, Duration sessionTime) {
         this.group = group;
@@ -26,46 +27,31 @@ final class LocalCoordination implements Coordination {
         this.threads = new ThreadHolds(owner);
         this.views = new Views(group, workers);
         this.leaderships = new Leaderships(owner, workers);
-        this.expiry = new SessionExpiry(group, workers, sessionTime);
+        this.updates = new UpdateQueues(workers.signals(), UpdateQueues.MAX_UPDATES);
+        // The owner is told first, so the views show a loss only after the owner knows of it.
+        this.attachment = new Attachment(group, workers, sessionTime, List.of(owner, views));
     }
 
     /** Does nothing until the node runs, and ends with it. */
     LocalCoordination start() {
-        group.ready()
-                .then(group.read(Consistency.STALE, state -> {
-                    state.listen(owner); // before the views, which show a loss once the owner has cancelled its work
-                    state.listen(views);
-                    return true;
-                }))
-                .retryWhen(workers.retry()) // the replica may have halted
-                .takeUntilOther(group.ended())
-                .subscribe(
-                        listening -> {
-                            owner.start();
-                            expiry.start();
-                        },
-                        ended -> {}); // told below
+        attachment.start(owner::start, owner::end);
         group.beforeStop(owner::leave);
-        group.ended().subscribe(ended -> {}, impossible -> {}, () -> {
-            expiry.end();
-            owner.end();
-        });
         return this;
     }
 
     @Override
     public FencedLock lock(String name) {
-        return new LocalLock(requireName(name), owner, workers, threads, null);
+        return new LocalLock(requireName(name), group, owner, workers, threads, null);
     }
 
     @Override
     public Election leadership(String name) {
-        return new LocalElection(requireName(name), leaderships, workers, views);
+        return new LocalElection(requireName(name), leaderships, views);
     }
 
     @Override
     public <V> SharedMap<V> map(String prefix, Codec<V> codec) {
-        return new LocalMap<>(prefix, codec, group, views);
+        return new LocalMap<>(prefix, codec, group, views, updates);
     }
 
     @Override

@@ -9,22 +9,17 @@ import reactor.core.publisher.Flux;
 final class LocalElection implements Election {
     private final String name;
     private final Leaderships leaderships;
-    private final Workers workers;
     private final Views views;
 
-    LocalElection(String name, Leaderships leaderships, Workers workers, Views views) {
+    LocalElection(String name, Leaderships leaderships, Views views) {
         this.name = name;
         this.leaderships = leaderships;
-        this.workers = workers;
         this.views = views;
     }
 
     @Override
     public <T> Flux<T> whileLeader(Function<? super Grant, ? extends Publisher<? extends T>> work) {
-        return leaderships
-                .of(name)
-                .switchMap(term ->
-                        term.map(grant -> Work.<T>begin(work, grant, workers)).orElseGet(Flux::empty));
+        return leaderships.run(name, work);
     }
 
     @Override
@@ -34,6 +29,6 @@ final class LocalElection implements Election {
 
     @Override
     public Flux<Optional<String>> leader() {
-        return views.of(state -> state.leader(name)).distinctUntilChanged();
+        return views.of(state -> state.leader(name)).distinctUntilChanged().concatMap(leader -> leaderships.lostWorkEnded(name).thenReturn(leader));
     }
 }

@@ -1,9 +1,11 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
@@ -14,18 +16,23 @@ import reactor.util.context.ContextView;
 
 /** A lock as this process sees it. */
 final class LocalLock implements FencedLock {
+    /** A time-out waits no longer for the local replica to name the holder. */
+    private static final Duration HOLDER_LOOKUP = Duration.ofMillis(100);
+
     private final String name;
+    private final Group group;
     private final Owner owner;
     private final Workers workers;
     private final ThreadHolds threads;
-    private final @Nullable Duration patience;
+    private final @Nullable Patience patience;
 
     /** In the context of work under locks: those that it has. */
     private record Held(Owner owner, String name) {}
 
-    /** @param patience how long a caller waits; null: for ever */
-    LocalLock(String name, Owner owner, Workers workers, ThreadHolds threads, @Nullable Duration patience) {
+    /** @param patience null: {@link #within} was not called */
+    LocalLock(String name, Group group, Owner owner, Workers workers, ThreadHolds threads, @Nullable Patience patience) {
         this.name = name;
+        this.group = group;
         this.owner = owner;
         this.workers = workers;
         this.threads = threads;
@@ -41,12 +48,11 @@ final class LocalLock implements FencedLock {
                 return Mono.error(new RaftException.Rejected("this work has the lock '" + name
                         + "' already, and would wait for itself: take it once, around all that needs it"));
             }
-            return Mono.usingWhen(
-                            Mono.fromSupplier(() -> owner.claim(new Claim(Kind.LOCK, name, isImpatient(), false))),
-                            claim -> run(claim, work),
-                            owner::release,
-                            (claim, error) -> owner.release(claim),
-                            owner::release)
+            if (threads.isHeldByCurrentThread(name)) {
+                return Mono.error(new RaftException.Rejected("this thread has the lock '" + name
+                        + "' by blocking() already, and would wait for itself: take it once, around all that needs it"));
+            }
+            return Mono.usingWhen(Mono.fromSupplier(() -> new Work<T>(claim(), work, workers)), this::run, this::release)
                     .contextWrite(changed -> changed.put(Held.class, held));
         });
     }
@@ -55,29 +61,64 @@ final class LocalLock implements FencedLock {
         return new HashSet<>(context.getOrDefault(Held.class, Set.of()));
     }
 
-    private <T> Mono<T> run(Claim claim, Function<? super Grant, ? extends Mono<? extends T>> work) {
-        return granted(claim).flatMap(grant -> {
-            Mono<T> lost = claim.lost().flatMap(Mono::error);
-            // After a pause of the process the work may end before the owner's thread has noticed the loss.
-            Mono<T> stillHeld = Mono.defer(() -> owner.holds(claim) ? Mono.empty() : Mono.error(owner.whyLost()));
-            return Mono.firstWithSignal(
-                    lost,
-                    Work.<T>begin(work, grant, workers).concatWith(stillHeld).singleOrEmpty());
+    private Claim claim() {
+        return owner.claim(new Claim(Kind.LOCK, name, Objects.requireNonNullElse(patience, Patience.UNLIMITED), null));
+    }
+
+    private <T> Mono<T> run(Work<T> work) {
+        Claim claim = work.claim();
+        return claim.granted()
+                .onErrorResume(TimeoutException.class, late -> claim.isTaken() ? namingHolder(late) : Mono.error(late))
+                .flatMap(grant -> {
+                    Mono<T> lost = work.lost()
+                            .flatMap(why -> Mono.error(work.abandon() ? why : Owner.lostDuringWork(claim)));
+                    // After a pause of the process the work may end before the owner's thread has noticed the loss.
+                    Mono<T> stillHeld = Mono.defer(
+                            () -> owner.holds(claim) ? Mono.empty() : Mono.error(Owner.lostDuringWork(claim)));
+                    Mono<T> done = work.begin(grant)
+                            .onErrorMap(RaftException.Stopped.class, this::stoppedHalfway)
+                            .concatWith(stillHeld)
+                            .singleOrEmpty();
+                    return Mono.firstWithSignal(lost, done);
+                });
+    }
+
+    /** {@code Stopped} says that nothing has happened. That holds for one step of the work, and not for the steps before. */
+    private RaftException stoppedHalfway(RaftException.Stopped step) {
+        return new RaftException.OutcomeUnknown(
+                "the work under the lock '" + name + "' may have taken effect in part: " + step.getMessage(), step);
+    }
+
+    private Mono<Void> release(Work<?> work) {
+        return work.ended().then(Mono.defer(() -> owner.release(work.claim())));
+    }
+
+    private Mono<Grant> namingHolder(TimeoutException late) {
+        return holder(Consistency.STALE)
+                .timeout(HOLDER_LOOKUP, workers.owner())
+                .onErrorComplete()
+                .map(holder -> new TimeoutException(
+                        late.getMessage() + ": as far as this instance knows, '" + holder + "' holds it"))
+                .defaultIfEmpty(late)
+                .flatMap(Mono::error);
+    }
+
+    @Override
+    public Mono<String> holder() {
+        return holder(Consistency.LINEARIZABLE);
+    }
+
+    private Mono<String> holder(Consistency consistency) {
+        return group.read(consistency, state -> {
+            HeldNames.Holding held = state.names(Kind.LOCK).get(name);
+            OwnerSession session = held == null ? null : state.sessions().get(held.owner().session());
+            return session == null ? null : session.instance();
         });
     }
 
-    private Mono<Grant> granted(Claim claim) {
-        Duration limit = patience;
-        if (limit == null || limit.isZero()) {
-            return claim.granted();
-        }
-        Mono<Grant> late =
-                Mono.error(() -> new TimeoutException("the lock '" + name + "' was not to be had within " + limit));
-        return claim.granted().timeout(limit, late, workers.owner());
-    }
-
-    private boolean isImpatient() {
-        return patience != null && patience.isZero();
+    @Override
+    public long fence() {
+        return threads.fence(name);
     }
 
     @Override
@@ -86,7 +127,7 @@ final class LocalLock implements FencedLock {
             throw new IllegalArgumentException(
                     "nobody can wait for " + limit + ": use zero to take the lock only if it is free");
         }
-        return new LocalLock(name, owner, workers, threads, limit);
+        return new LocalLock(name, group, owner, workers, threads, Patience.of(limit));
     }
 
     @Override

@@ -1,26 +1,36 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.HeldNames.Request;
 import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
  * This process as an owner of locks and leaderships: its claims, and the session to which they belong.
  *
  * <p>Each claim is released in the end, whatever became of it. The group refuses a claim that was released, also if the question comes
- * after the release. So a claim that was cancelled never holds a name. All state belongs to the owner's thread.
+ * after the release. So a claim that was cancelled never holds a name. Neither a claim nor its session is given back while work runs under
+ * the claim. All state belongs to the owner's thread.
  */
 final class Owner implements SessionKeeper.Listener, StateListener {
     /** Names that a process may have, wait for and give back at a time. */
     static final int MAX_CLAIMS = 150_000;
+
+    /** A thread that waits for so long before the node has caught up with a leader is logged. */
+    static final Duration SILENT_WAIT = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Owner.class);
 
     private final Group group;
     private final Workers workers;
@@ -29,7 +39,8 @@ final class Owner implements SessionKeeper.Listener, StateListener {
     private final Outbox outbox;
     private final Map<Long, Claim> claims = new LinkedHashMap<>(); // in the order in which they ask
     private long numbers;
-    private volatile RaftException.@Nullable Stopped ending;
+    private boolean started;
+    private volatile boolean ending;
 
     Owner(Group group, Workers workers, Duration sessionTime, int maxClaims) {
         this.group = group;
@@ -39,8 +50,12 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         this.outbox = new Outbox(group, workers.owner());
     }
 
+    /** The node has caught up with a leader. On any thread. */
     void start() {
-        workers.owner().schedule(keeper::open);
+        workers.owner().schedule(() -> {
+            started = true;
+            keeper.open();
+        });
     }
 
     /**
@@ -49,43 +64,41 @@ final class Owner implements SessionKeeper.Listener, StateListener {
      */
     Mono<Void> leave() {
         return Mono.defer(() -> {
-                    ending = stopped();
+                    ending = true;
                     List<Claim> all = List.copyOf(claims.values());
                     all.forEach(this::giveUp);
-                    return Mono.when(all.stream().map(Claim::released).toList()).then(Mono.defer(this::endSession));
+                    return Mono.when(all.stream().map(Claim::returned).toList())
+                            .then(Mono.defer(() -> keeper.leave(stopped())));
                 })
                 .subscribeOn(workers.owner());
     }
 
-    /** Its caller releases the claim then. */
+    /** Its caller releases the claim then, unless the caller is a thread that has ended. */
     private void giveUp(Claim claim) {
-        if (claim.state() == Claim.State.ASKED) {
-            claim.refuse(stopped());
-        } else if (claim.state() == Claim.State.HELD && !claim.byThread()) {
+        claim.refuse(stopped());
+        Thread thread = claim.thread();
+        if (thread == null) {
             claim.lose(stopped());
+        } else if (!thread.isAlive()) {
+            end(claim);
         }
-    }
-
-    private Mono<Void> endSession() {
-        long session = keeper.session();
-        endAll();
-        return session == 0
-                ? Mono.empty()
-                : group.propose(Commands.end(session)).then();
     }
 
     /** The node has ended. On any thread. */
     void end() {
-        workers.owner().schedule(this::endAll);
+        workers.owner().schedule(() -> {
+            ending = true;
+            keeper.leave(stopped());
+            for (Claim claim : List.copyOf(claims.values())) {
+                claim.refuse(stopped());
+                forget(claim);
+            }
+        });
     }
 
-    private void endAll() {
-        ending = stopped();
-        keeper.end();
-        for (Claim claim : List.copyOf(claims.values())) {
-            claim.refuse(stopped());
-            forget(claim);
-        }
+    /** Whether the node stops, and every further claim is refused. On any thread. */
+    boolean isEnding() {
+        return ending;
     }
 
     private static RaftException.Stopped stopped() {
@@ -98,12 +111,14 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         return claim;
     }
 
-    /** Gives a name back, or gives up waiting for it. On any thread. Completes where the application may be told; never fails. */
+    /**
+     * Gives a name back, or gives up waiting for it, at once. The work under the claim must have ended. On any thread.
+     *
+     * @return completes where the application may be told; never fails
+     */
     Mono<Void> release(Claim claim) {
-        return Mono.defer(() -> {
-            workers.owner().schedule(() -> end(claim));
-            return claim.released().publishOn(workers.signals());
-        });
+        workers.owner().schedule(() -> end(claim));
+        return claim.released().publishOn(workers.signals());
     }
 
     /** Whether this process has the name, as far as it can know. On any thread. */
@@ -111,16 +126,64 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         return claim.state() == Claim.State.HELD && keeper.isTrusted(claim.session());
     }
 
+    /** The error for work that has begun under a claim which this process no longer {@link #holds}. On any thread. */
+    static RaftException lostDuringWork(Claim claim) {
+        RaftException loss = Objects.requireNonNullElseGet(claim.loss(), SessionKeeper::outOfTouch);
+        return new RaftException.OutcomeUnknown(
+                "the lock '" + claim.name() + "' was lost during the work, which may have taken effect in part: "
+                        + loss.getMessage(),
+                loss);
+    }
+
     private void begin(Claim claim) {
-        if (ending != null) {
-            claim.refuse(whyLost());
+        if (ending) {
+            claim.refuse(stopped());
         } else if (claims.size() >= maxClaims) {
             claim.refuse(new RaftException.Overloaded(
                     "this process has or wants " + maxClaims + " locks and leaderships, and may ask for no more",
                     Duration.ofSeconds(1)));
         } else {
             add(claim);
+            claim.patience().enforce(claim, workers.owner());
             ask(claim);
+            if (!started) {
+                explainWait(claim);
+            }
+        }
+    }
+
+    /** No session is opened before the node has caught up with a leader. A read fails with the reason why the node has not. */
+    private void explainWait(Claim claim) {
+        Mono<Throwable> obstacle = Mono.defer(() -> group.read(Consistency.LINEARIZABLE, state -> true))
+                .then(Mono.<Throwable>empty())
+                .onErrorResume(Mono::just)
+                .publishOn(workers.owner())
+                .filter(why -> !started && claim.state() == Claim.State.ASKED);
+        if (!claim.patience().isUnlimited()) {
+            obstacle.subscribe(why -> hinder(claim, why));
+        }
+        Thread thread = claim.thread();
+        if (thread != null) {
+            Mono.delay(SILENT_WAIT, workers.owner())
+                    .then(obstacle)
+                    .takeUntilOther(claim.decided())
+                    .subscribe(why -> LOG.warn(
+                            "Thread '{}' waits for the lock '{}', and {} cannot ask the group: {}",
+                            thread.getName(),
+                            claim.name(),
+                            group.id(),
+                            why.getMessage()));
+        }
+    }
+
+    /** The group could not be asked. A caller without patience is told so. Its work has not begun, so the outcome is known. */
+    private static void hinder(Claim claim, Throwable why) {
+        claim.noteObstacle(why);
+        if (why instanceof RaftException.OutcomeUnknown && claim.ifFree()) {
+            claim.refuse(new RaftException.NotLeader(
+                    "the group did not say whether the lock '" + claim.name() + "' is free: " + why.getMessage(), null));
+        } else if (why instanceof RaftException.Rejected || claim.ifFree()) {
+            claim.refuse(why);
         }
     }
 
@@ -141,25 +204,24 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         }
         switch (result.getOutcome()) {
             case DONE -> grant(claim, result.getNumber());
-            case REFUSED -> claim.refuse(new TimeoutException("'" + claim.name() + "' is not free"));
-            case NO_SESSION -> keeper.lose(session);
-            default -> {} // the own replica tells when it is granted
+            case REFUSED -> {
+                claim.noteTaken();
+                claim.refuse(new TimeoutException("the lock '" + claim.name() + "' is not free"));
+            }
+            case NO_SESSION -> keeper.ended(session);
+            default -> claim.noteTaken(); // the own replica tells when it is granted
         }
     }
 
     private void failed(Claim claim, long session, Throwable error) {
-        if (!isOpen(claim, session)) {
-            return;
-        }
-        if (error instanceof RaftException.Rejected || claim.ifFree()) {
-            claim.refuse(error);
-        } else {
-            later(
-                    () -> { // after Stopped, too: the state machines may have halted, and go on later
-                        if (isOpen(claim, session)) {
-                            ask(claim); // the group knows it by its number, and does not count it twice
-                        }
-                    });
+        if (isOpen(claim, session)) {
+            hinder(claim, error);
+            // After Stopped, too: the state machines may have halted, and go on later.
+            later(() -> {
+                if (isOpen(claim, session)) {
+                    ask(claim); // the group knows it by its number, and does not count it twice
+                }
+            });
         }
     }
 
@@ -174,14 +236,13 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         if (keeper.isTrusted(claim.session())) {
             claim.grant(fence);
         } else {
-            keeper.lose(claim.session()); // the process stood still
+            keeper.distrust(claim.session()); // the process stood still
         }
     }
 
     private void end(Claim claim) {
-        boolean unknown = claim.session() == 0 || claims.get(claim.number()) != claim;
-        claim.end();
-        if (unknown) {
+        claim.end(); // first, since the end of the session may wait for this claim and makes its release needless
+        if (claim.session() == 0 || claims.get(claim.number()) != claim) {
             forget(claim);
         } else {
             tellReleased(claim, claim.session());
@@ -214,8 +275,10 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         List<Claim> all = List.copyOf(claims.values());
         claims.clear();
         for (Claim claim : all) {
-            add(claim);
-            ask(claim);
+            if (claim.state() == Claim.State.ASKED) {
+                add(claim);
+                ask(claim);
+            }
         }
     }
 
@@ -226,35 +289,23 @@ final class Owner implements SessionKeeper.Listener, StateListener {
 
     @Override
     public void notOpened(Throwable why) {
-        boolean useless = why instanceof RaftException.Rejected;
-        claims.values().stream()
-                .filter(claim -> useless || claim.ifFree())
-                .toList()
-                .forEach(claim -> claim.refuse(why));
+        List.copyOf(claims.values()).forEach(claim -> hinder(claim, why));
     }
 
     @Override
-    public void lost(long session) {
+    public Mono<Void> lost(long session, RaftException why) {
         outbox.clear();
-        RaftException why = whyLost();
+        List<Mono<Void>> working = new ArrayList<>();
         for (Claim claim : List.copyOf(claims.values())) {
             if (claim.state() == Claim.State.ASKED) {
                 claim.askIn(0); // the next session asks again
             } else {
                 claim.lose(why);
                 forget(claim);
+                working.add(claim.returned());
             }
         }
-    }
-
-    /** Why this process no longer has what it was granted. On any thread. */
-    RaftException whyLost() {
-        RaftException.Stopped stopped = ending;
-        return stopped != null
-                ? stopped
-                : new RaftException.OutcomeUnknown(
-                        "this process was out of touch with the group for too long, and has lost its locks and"
-                                + " leaderships; the work was cancelled, and what it had begun may have taken effect");
+        return Mono.when(working);
     }
 
     // On the apply thread, from here on.
@@ -274,7 +325,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
     @Override
     public void ended(long session) {
         if (session == keeper.session()) {
-            workers.owner().schedule(() -> keeper.lose(session));
+            workers.owner().schedule(() -> keeper.ended(session));
         }
     }
 
@@ -284,7 +335,10 @@ final class Owner implements SessionKeeper.Listener, StateListener {
     @Override
     public void replaced(CoordinationState state) {
         long session = keeper.session();
-        if (!state.sessions().containsKey(session)) {
+        if (session == 0) {
+            return;
+        }
+        if (StateListener.hasEnded(session, state)) {
             ended(session);
         } else {
             state.forEachOwner(this::granted);

@@ -1,13 +1,16 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * Keeps a session of this process with the group, which owns the process's names.
@@ -23,6 +26,12 @@ final class SessionKeeper {
     /** How often a heartbeat that failed is sent again in the time of a session. */
     private static final int RETRIES = 50;
 
+    /** How often the end of a session is sent in the time of a session. The node's stop waits for less than a second. */
+    private static final int END_TRIES = 150;
+
+    /** Tries to end one session that may be unanswered at a time. */
+    private static final int MAX_ENDS_IN_FLIGHT = 8;
+
     private final Group group;
     private final Workers workers;
     private final long sessionNanos;
@@ -31,8 +40,9 @@ final class SessionKeeper {
     private final Disposable.Swap nextCheck = Disposables.swap();
     private volatile long session;
     private volatile long trustedUntil;
-    private long former;
-    private boolean ended;
+    private final Sinks.Empty<Void> left = Sinks.empty();
+    private int unsettled; // sessions that are being opened or ended
+    private boolean leaves;
 
     /** A new session, and when it was asked for. */
     private record Opened(long id, long sent) {}
@@ -44,8 +54,12 @@ final class SessionKeeper {
         /** A session could not be opened, and is tried again. */
         void notOpened(Throwable why);
 
-        /** The session owns nothing any more. Comes before the next one is opened. */
-        void lost(long session);
+        /**
+         * The session owns nothing any more. Comes before the next one is opened.
+         *
+         * @return completes when all work of the session has ended; only then is the group told to end the session
+         */
+        Mono<Void> lost(long session, RaftException why);
     }
 
     SessionKeeper(Group group, Workers workers, Duration sessionTime, Listener listener) {
@@ -69,11 +83,17 @@ final class SessionKeeper {
         return sessionNanos / RETRIES;
     }
 
+    /** Why names are lost once the clock has ended the trust. */
+    static RaftException outOfTouch() {
+        return new RaftException.OutcomeUnknown("this process was out of touch with the group for too long");
+    }
+
     void open() {
-        if (ended) {
+        if (leaves) {
             return;
         }
-        endFormer().then(Mono.defer(this::openNext)).publishOn(workers.owner()).subscribe(this::opened, error -> {
+        unsettled++;
+        openNext().publishOn(workers.owner()).doFinally(end -> settle()).subscribe(this::opened, error -> {
             listener.notOpened(error);
             nextBeat.update(after(retryNanos(), this::open));
         });
@@ -85,38 +105,65 @@ final class SessionKeeper {
                 .map(result -> new Opened(result.getNumber(), sent));
     }
 
-    /** So that others, and this process itself, need not wait until the leader ends the session. */
-    private Mono<Result> endFormer() {
-        return former == 0 ? Mono.empty() : group.propose(Commands.end(former));
+    /** The group says that the session has ended. Opens the next one. */
+    void ended(long id) {
+        lose(id, new RaftException.OutcomeUnknown("the group has ended the session of this process"));
     }
 
-    /** The session has ended, or must not be trusted any longer. Opens the next one. */
-    void lose(long id) {
+    /** The session must not be trusted any longer. Opens the next one. */
+    void distrust(long id) {
+        lose(id, outOfTouch());
+    }
+
+    private void lose(long id, RaftException why) {
         if (id != session || id == 0) {
             return;
         }
         session = 0;
-        former = id;
         nextBeat.update(null);
         nextCheck.update(null);
-        listener.lost(id);
+        listener.lost(id, why).subscribe(nothing -> {}, impossible -> {}, () -> endSession(id));
         open();
     }
 
-    /** The node has ended. */
-    void end() {
-        ended = true;
-        lose(session);
+    /** Ends the session, and opens no other. Completes once the group has none of this process's sessions, or the node has ended. */
+    Mono<Void> leave(RaftException why) {
+        leaves = true;
+        unsettled++;
+        lose(session, why);
         nextBeat.dispose();
         nextCheck.dispose();
+        settle();
+        return left.asMono();
+    }
+
+    /** So that nobody has to wait until the session expires. A try that hangs with a leader that is gone does not hold up the next. */
+    private void endSession(long id) {
+        unsettled++;
+        Duration pause = Duration.ofNanos(sessionNanos / END_TRIES);
+        Flux.interval(pause, pause, workers.owner())
+                .onBackpressureDrop()
+                .startWith(0L)
+                .flatMap(attempt -> group.propose(Commands.end(id)).onErrorComplete(), MAX_ENDS_IN_FLIGHT)
+                .next()
+                .takeUntilOther(group.ended())
+                .publishOn(workers.owner())
+                .doFinally(end -> settle())
+                .subscribe();
+    }
+
+    private void settle() {
+        if (--unsettled == 0 && leaves) {
+            left.tryEmitEmpty();
+        }
     }
 
     private void opened(Opened next) {
-        if (ended) {
+        if (leaves) {
+            endSession(next.id);
             return;
         }
         session = next.id;
-        former = 0;
         trustUntil(next.sent + trustNanos());
         long firstBeat = next.sent + sessionNanos / BEATS; // opening may have taken most of the time that it is trusted
         nextBeat.update(after(firstBeat - workers.nanoTime().getAsLong(), () -> beat(next.id)));
@@ -150,7 +197,7 @@ final class SessionKeeper {
     private void confirm(long id, boolean alive, long sent) {
         long until = sent + trustNanos();
         if (!alive) {
-            lose(id);
+            ended(id);
         } else if (id == session && until - trustedUntil > 0) { // answers may overtake one another
             trustUntil(until);
         }
@@ -163,7 +210,7 @@ final class SessionKeeper {
     private void trustUntil(long until) {
         long id = session;
         trustedUntil = until;
-        nextCheck.update(after(until - workers.nanoTime().getAsLong(), () -> lose(id)));
+        nextCheck.update(after(until - workers.nanoTime().getAsLong(), () -> distrust(id)));
     }
 
     private Disposable after(long nanos, Runnable task) {

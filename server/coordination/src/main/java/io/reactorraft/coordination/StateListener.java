@@ -16,9 +16,17 @@ interface StateListener {
     /** A session has ended, and all that it had was given to others. */
     void ended(long session);
 
-    /** Who leads, the instances, or the map may have changed. */
+    /** Who leads, or the instances, may have changed. */
     void changed();
 
-    /** The whole state is another one. */
+    /** An entry of a map was set or removed. The key begins with the prefix of its map. */
+    default void entryChanged(String key) {}
+
+    /** The whole state is another one, or the listener has just begun to listen. The state may be older than the group's last answer. */
     void replaced(CoordinationState state);
+
+    /** Whether the state shows that the session has ended. A state from before the session was opened shows nothing. */
+    static boolean hasEnded(long session, CoordinationState state) {
+        return session <= state.numbers().latest() && !state.sessions().containsKey(session);
+    }
 }

@@ -3,18 +3,15 @@ package io.reactorraft.coordination;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Kind;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The locks that threads of this process have. Each thread asks the group for itself, so threads and instances wait in one queue. */
 final class ThreadHolds {
-    /** How long a caller waits that has set no limit: some 292 years. */
-    static final long FOR_EVER = Long.MAX_VALUE;
-
     private final Owner owner;
     private final Map<Key, Hold> holds = new ConcurrentHashMap<>();
 
@@ -37,29 +34,25 @@ final class ThreadHolds {
     /**
      * Takes the lock for the calling thread.
      *
-     * @param patienceNanos 0: only if it is free
      * @param interruptible whether an interrupt ends the wait; if not, the thread finds it set afterwards
      * @return whether the thread has the lock now
      */
-    boolean take(String name, long patienceNanos, boolean interruptible) throws InterruptedException {
+    boolean take(String name, Patience patience, boolean interruptible) throws InterruptedException {
         Key key = new Key(name, Thread.currentThread());
         Hold held = holds.get(key);
         if (held != null) {
-            if (!owner.holds(held.claim)) {
-                throw lost(name);
-            }
+            requireHeld(held.claim);
             held.count++;
             return true;
         }
-        Claim claim = owner.claim(new Claim(Kind.LOCK, name, patienceNanos == 0, true));
+        Claim claim = owner.claim(new Claim(Kind.LOCK, name, patience, Thread.currentThread()));
         boolean taken = false;
         try {
             CompletableFuture<Grant> granted = claim.granted().toFuture();
-            long limit = patienceNanos == 0 ? FOR_EVER : patienceNanos;
-            taken = interruptible ? isGranted(granted, limit) : isGrantedUninterrupted(granted);
+            taken = interruptible ? isGranted(granted) : isGrantedUninterrupted(granted);
         } finally {
             if (!taken) {
-                owner.release(claim).subscribe();
+                owner.release(claim);
             }
         }
         if (taken) {
@@ -73,7 +66,7 @@ final class ThreadHolds {
         try {
             while (true) {
                 try {
-                    return isGranted(granted, FOR_EVER);
+                    return isGranted(granted);
                 } catch (InterruptedException later) {
                     interrupted = true;
                 }
@@ -85,28 +78,34 @@ final class ThreadHolds {
         }
     }
 
-    private static boolean isGranted(CompletableFuture<Grant> granted, long limitNanos) throws InterruptedException {
+    private static boolean isGranted(CompletableFuture<Grant> granted) throws InterruptedException {
         try {
-            granted.get(limitNanos, TimeUnit.NANOSECONDS);
+            granted.get();
             return true;
-        } catch (TimeoutException late) {
-            return false;
         } catch (ExecutionException refused) {
-            if (refused.getCause() instanceof TimeoutException) { // somebody else has it
+            if (refused.getCause() instanceof TimeoutException) { // the patience is over
                 return false;
             }
             throw refused.getCause() instanceof RaftException why ? why : new IllegalStateException(refused.getCause());
         }
     }
 
+    boolean isHeldByCurrentThread(String name) {
+        return holds.containsKey(new Key(name, Thread.currentThread()));
+    }
+
+    /** As {@link FencedLock#fence}. */
+    long fence(String name) {
+        Claim claim = hold(new Key(name, Thread.currentThread())).claim;
+        requireHeld(claim);
+        return Objects.requireNonNull(claim.grant()).fence();
+    }
+
     /** Gives the lock back, if the thread has not taken it more often. Completes once others can have it; null: it still has it. */
     @Nullable
     CompletableFuture<Void> giveBack(String name) {
         Key key = new Key(name, Thread.currentThread());
-        Hold held = holds.get(key);
-        if (held == null) {
-            throw new IllegalMonitorStateException("this thread does not have the lock '" + name + "'");
-        }
+        Hold held = hold(key);
         held.count--;
         if (held.count > 0) {
             return null;
@@ -115,14 +114,22 @@ final class ThreadHolds {
         boolean lost = !owner.holds(held.claim);
         CompletableFuture<Void> free = owner.release(held.claim).toFuture();
         if (lost) {
-            throw lost(name);
+            throw Owner.lostDuringWork(held.claim);
         }
         return free;
     }
 
-    private static RaftException lost(String name) {
-        return new RaftException.OutcomeUnknown(
-                "the lock '" + name + "' was lost, because this process was out of touch with the"
-                        + " group for too long; somebody else may have had it since");
+    private Hold hold(Key key) {
+        Hold held = holds.get(key);
+        if (held == null) {
+            throw new IllegalMonitorStateException("this thread does not have the lock '" + key.name + "'");
+        }
+        return held;
+    }
+
+    private void requireHeld(Claim claim) {
+        if (!owner.holds(claim)) {
+            throw Owner.lostDuringWork(claim);
+        }
     }
 }

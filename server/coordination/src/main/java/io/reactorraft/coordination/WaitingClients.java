@@ -87,11 +87,14 @@ final class WaitingClients implements StateListener {
 
     @Override
     public void replaced(CoordinationState state) {
+        if (waiting.isEmpty()) {
+            return;
+        }
         for (Request request : List.copyOf(waiting.keySet())) {
             OwnerSession session = state.sessions().get(request.session());
-            if (session == null) {
+            if (StateListener.hasEnded(request.session(), state)) {
                 tell(request, Outcome.ENDED, 0);
-            } else if (session.closed().contains(request.number())) {
+            } else if (session != null && session.closed().contains(request.number())) {
                 tell(request, Outcome.OVER, 0);
             }
         }

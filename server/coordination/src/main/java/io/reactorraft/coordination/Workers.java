@@ -12,22 +12,28 @@ import reactor.util.retry.Retry;
 /**
  * Where the code of the coordination runs.
  *
- * @param owner one thread, which keeps the session alive and judges it. No code of the application runs there, except {@code cancel()}
+ * @param owner one thread, which keeps the session alive and judges it. No code of the application runs there
  * @param signals runs the application's work, and tells it how a hold has ended
+ * @param cancels cancels work that has lost its name; a task may block, and delays no other task
  * @param nanoTime never falls, whatever becomes of the clock of the machine
  */
-record Workers(Scheduler owner, Scheduler signals, LongSupplier nanoTime) {
+record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, LongSupplier nanoTime) {
     private static final long IDLE_SECONDS = 10;
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /** The thread ends by itself once nothing is left to do. */
+    /** For work whose {@code cancel()} never blocks. */
+    Workers(Scheduler owner, Scheduler signals, LongSupplier nanoTime) {
+        this(owner, signals, signals, nanoTime);
+    }
+
+    /** The threads end by themselves once nothing is left to do. */
     static Workers start(String instance) {
         ScheduledThreadPoolExecutor executor =
                 new ScheduledThreadPoolExecutor(1, work -> new OwnerThread(work, instance));
         executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setRemoveOnCancelPolicy(true);
-        return new Workers(Schedulers.fromExecutorService(executor), Schedulers.parallel(), System::nanoTime);
+        return new Workers(Schedulers.fromExecutorService(executor), Schedulers.parallel(), CancelThreads.start(instance, CancelThreads.MAX_THREADS), System::nanoTime);
     }
 
     /** Tries again for ever, with a pause. */

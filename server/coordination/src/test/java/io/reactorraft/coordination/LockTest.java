@@ -79,11 +79,11 @@ class LockTest {
         StepVerifier.create(other.lock("stock").within(Duration.ofMillis(20)).hold(Mono.just("late")))
                 .expectErrorSatisfies(late -> assertThat(late)
                         .isInstanceOf(TimeoutException.class)
-                        .hasMessage("the lock 'stock' was not to be had within PT0.02S"))
+                        .hasMessage("the lock 'stock' was not acquired within PT0.02S: as far as this instance knows, 'one' holds it"))
                 .verify(PATIENCE);
         StepVerifier.create(other.lock("stock").within(Duration.ZERO).hold(Mono.just("late")))
                 .expectErrorSatisfies(late ->
-                        assertThat(late).isInstanceOf(TimeoutException.class).hasMessage("'stock' is not free"))
+                        assertThat(late).isInstanceOf(TimeoutException.class).hasMessage("the lock 'stock' is not free: as far as this instance knows, 'one' holds it"))
                 .verify(PATIENCE);
         await(state -> state.names(Kind.LOCK).requests() == 1);
 
@@ -154,14 +154,15 @@ class LockTest {
     @Test
     void theEndOfTheNodeEndsTheWork() {
         Sinks.Empty<Void> cancelled = Sinks.empty();
-        Mono<Object> work = Mono.never().doOnCancel(cancelled::tryEmitEmpty);
+        Sinks.Empty<Void> begun = Sinks.empty();
+        Mono<Object> work = Mono.never().doOnCancel(cancelled::tryEmitEmpty).doFirst(begun::tryEmitEmpty);
         CompletableFuture<Object> held = one.lock("stock").hold(work).toFuture();
-        await(state -> state.names(Kind.LOCK).requests() == 1);
+        begun.asMono().block(PATIENCE);
 
         group.node().stop().block(PATIENCE);
 
         StepVerifier.create(cancelled.asMono()).expectComplete().verify(PATIENCE);
-        assertThat(held).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(RaftException.Stopped.class);
+        assertThat(held).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(RaftException.OutcomeUnknown.class);
         StepVerifier.create(one.lock("stock").hold(Mono.just("late")))
                 .expectError(RaftException.Stopped.class)
                 .verify(PATIENCE);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
@@ -49,8 +50,9 @@ class SessionKeeperTest {
         }
 
         @Override
-        public void lost(long session) {
+        public Mono<Void> lost(long session, RaftException why) {
             told.add("lost");
+            return Mono.empty();
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
 /** What becomes of a process that the group does not hear, and of what it has. */
@@ -154,13 +155,15 @@ class SessionTest {
 
     @Test
     void anOrderlyStopGivesEverythingBackAtOnce() {
-        CompletableFuture<Object> held = hold(one, "stock", Mono.never());
+        Sinks.Empty<Void> begun = Sinks.empty();
+        CompletableFuture<Object> held = hold(one, "stock", Mono.never().doFirst(begun::tryEmitEmpty));
         CompletableFuture<Object> next = hold(other, "stock", Mono.just("mine"));
+        begun.asMono().block(PATIENCE);
 
         one.group().lastWork().block(PATIENCE);
 
         assertThat(next).succeedsWithin(PATIENCE).isEqualTo("mine");
-        assertThat(held).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(RaftException.Stopped.class);
+        assertThat(held).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(RaftException.OutcomeUnknown.class);
         assertThat(group.look(CoordinationState::instances)).containsExactly("other");
     }
 

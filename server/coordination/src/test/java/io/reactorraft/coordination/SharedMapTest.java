@@ -49,7 +49,7 @@ class SharedMapTest {
     @Test
     void aWatchDecodesOnlyWhatIsNewInItsOwnMap() {
         List<Long> decoded = new ArrayList<>();
-        DecodedMap<Long> map = new DecodedMap<>(ByteString.copyFromUtf8("größen\0"), stored -> {
+        DecodedMap<Long> map = new DecodedMap<>(ByteString.copyFromUtf8("größen\0"), (key, stored) -> {
             decoded.add(stored.revision());
             return new Entry<>(0L, stored.revision());
         });

@@ -1,0 +1,49 @@
+package io.reactorraft.coordination;
+
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * The threads that cancel work which has lost its lock or leadership. A task takes an idle thread or starts a new one. At the limit, tasks
+ * wait for the first thread that comes free. {@code boundedElastic} would bind each task to one thread, which may be blocked.
+ */
+final class CancelThreads {
+    /** So many calls of {@code cancel()} may block before the next call has to wait. */
+    static final int MAX_THREADS = 1_000;
+
+    private static final long IDLE_SECONDS = 1;
+
+    private CancelThreads() {}
+
+    /** Idle threads end by themselves. A running task is never interrupted. */
+    static Scheduler start(String instance, int maxThreads) {
+        HandOver queue = new HandOver();
+        return Schedulers.fromExecutor(new ThreadPoolExecutor(
+                0,
+                maxThreads,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                queue,
+                task -> daemon(task, instance),
+                (task, full) -> queue.add(task)));
+    }
+
+    private static Thread daemon(Runnable task, String instance) {
+        Thread thread = new Thread(task, "raft-cancel-" + instance);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Refuses an offer unless a thread is idle, which makes the pool start a thread. */
+    private static final class HandOver extends LinkedTransferQueue<Runnable> {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public boolean offer(Runnable task) {
+            return tryTransfer(task);
+        }
+    }
+}
