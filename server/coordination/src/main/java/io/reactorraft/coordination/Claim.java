@@ -101,7 +101,8 @@ final class Claim {
 
     /** Emits once the name is granted or refused, or the caller has given up. */
     Mono<Boolean> decided() {
-        return Mono.firstWithSignal(granted().then().onErrorComplete(), returned()).thenReturn(true);
+        return Mono.firstWithSignal(granted().then().onErrorComplete(), returned())
+                .thenReturn(true);
     }
 
     /** Completes when the group first says that somebody else has the name. */

@@ -65,6 +65,7 @@ public interface FencedLock {
      * {@link io.reactorraft.RaftNode#read}.
      */
     default Mono<String> holder() {
-        return Mono.error(new UnsupportedOperationException("this implementation of FencedLock does not know the holder"));
+        return Mono.error(
+                new UnsupportedOperationException("this implementation of FencedLock does not know the holder"));
     }
 }

@@ -43,10 +43,12 @@ final class GroupSessions implements ClientSessions {
 
     /** Fails once this replica may miss a grant, and never emits. All waiting clients share one series of reads. */
     private static Mono<Answer> outOfTouch(Group group, Workers workers) {
-        Mono<Boolean> silent = Mono.error(() -> new RaftException.OutcomeUnknown("this member has not caught up with a leader for "
-                + LONGEST_SILENCE.toSeconds() + " s. The request keeps its place in the queue: repeat it on another member"));
+        Mono<Boolean> silent = Mono.error(() -> new RaftException.OutcomeUnknown(
+                "this member has not caught up with a leader for " + LONGEST_SILENCE.toSeconds()
+                        + " s. The request keeps its place in the queue: repeat it on another member"));
         return Mono.delay(LOOK_INTERVAL, workers.owner())
-                .flatMap(look -> group.read(Consistency.LINEARIZABLE, state -> true).onErrorComplete())
+                .flatMap(look ->
+                        group.read(Consistency.LINEARIZABLE, state -> true).onErrorComplete())
                 .repeat()
                 .timeout(LONGEST_SILENCE, silent, workers.owner())
                 .share()

@@ -29,6 +29,8 @@ final class LocalElection implements Election {
 
     @Override
     public Flux<Optional<String>> leader() {
-        return views.of(state -> state.leader(name)).distinctUntilChanged().concatMap(leader -> leaderships.lostWorkEnded(name).thenReturn(leader));
+        return views.of(state -> state.leader(name))
+                .distinctUntilChanged()
+                .concatMap(leader -> leaderships.lostWorkEnded(name).thenReturn(leader));
     }
 }

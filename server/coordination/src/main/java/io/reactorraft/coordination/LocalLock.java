@@ -30,7 +30,8 @@ final class LocalLock implements FencedLock {
     private record Held(Owner owner, String name) {}
 
     /** @param patience null: {@link #within} was not called */
-    LocalLock(String name, Group group, Owner owner, Workers workers, ThreadHolds threads, @Nullable Patience patience) {
+    LocalLock(
+            String name, Group group, Owner owner, Workers workers, ThreadHolds threads, @Nullable Patience patience) {
         this.name = name;
         this.group = group;
         this.owner = owner;
@@ -49,10 +50,13 @@ final class LocalLock implements FencedLock {
                         + "' already, and would wait for itself: take it once, around all that needs it"));
             }
             if (threads.isHeldByCurrentThread(name)) {
-                return Mono.error(new RaftException.Rejected("this thread has the lock '" + name
-                        + "' by blocking() already, and would wait for itself: take it once, around all that needs it"));
+                return Mono.error(
+                        new RaftException.Rejected(
+                                "this thread has the lock '" + name
+                                        + "' by blocking() already, and would wait for itself: take it once, around all that needs it"));
             }
-            return Mono.usingWhen(Mono.fromSupplier(() -> new Work<T>(claim(), work, workers)), this::run, this::release)
+            return Mono.usingWhen(
+                            Mono.fromSupplier(() -> new Work<T>(claim(), work, workers)), this::run, this::release)
                     .contextWrite(changed -> changed.put(Held.class, held));
         });
     }
@@ -70,8 +74,8 @@ final class LocalLock implements FencedLock {
         return claim.granted()
                 .onErrorResume(TimeoutException.class, late -> claim.isTaken() ? namingHolder(late) : Mono.error(late))
                 .flatMap(grant -> {
-                    Mono<T> lost = work.lost()
-                            .flatMap(why -> Mono.error(work.abandon() ? why : Owner.lostDuringWork(claim)));
+                    Mono<T> lost =
+                            work.lost().flatMap(why -> Mono.error(work.abandon() ? why : Owner.lostDuringWork(claim)));
                     // After a pause of the process the work may end before the owner's thread has noticed the loss.
                     Mono<T> stillHeld = Mono.defer(
                             () -> owner.holds(claim) ? Mono.empty() : Mono.error(Owner.lostDuringWork(claim)));
@@ -111,7 +115,8 @@ final class LocalLock implements FencedLock {
     private Mono<String> holder(Consistency consistency) {
         return group.read(consistency, state -> {
             HeldNames.Holding held = state.names(Kind.LOCK).get(name);
-            OwnerSession session = held == null ? null : state.sessions().get(held.owner().session());
+            OwnerSession session =
+                    held == null ? null : state.sessions().get(held.owner().session());
             return session == null ? null : session.instance();
         });
     }

@@ -52,7 +52,8 @@ final class LocalMap<V> implements SharedMap<V> {
 
     @Override
     public Mono<Entry<V>> update(String key, Function<? super @Nullable V, ? extends @Nullable V> change) {
-        return updates.inTurn(prefix + key, Mono.defer(() -> tryUpdate(key, change)).repeatWhenEmpty(conflicts -> conflicts))
+        return updates.inTurn(
+                        prefix + key, Mono.defer(() -> tryUpdate(key, change)).repeatWhenEmpty(conflicts -> conflicts))
                 .flatMap(Mono::justOrEmpty);
     }
 
@@ -65,17 +66,23 @@ final class LocalMap<V> implements SharedMap<V> {
     private Mono<Optional<Entry<V>>> tryUpdate(
             String key, Function<? super @Nullable V, ? extends @Nullable V> change) {
         Consumer<RaftException> failWaiting = why -> updates.failWaiting(prefix + key, why);
-        return stored(key).doOnError(RaftException.class, failWaiting).map(Optional::of).defaultIfEmpty(Optional.empty()).flatMap(stored -> {
-            Entry<V> before = stored.map(found -> decode(key, found)).orElse(null);
-            V next = change.apply(before == null ? null : before.value());
-            if (stored.map(Versioned::value).equals(Optional.ofNullable(next).map(this::encode))) {
-                return Mono.just(Optional.ofNullable(before));
-            }
-            return propose(key, next, before == null ? 0L : (Long) before.revision())
-                    .doOnError(RaftException.class, failWaiting)
-                    .filter(result -> result.getOutcome() != Outcome.CHANGED)
-                    .map(result -> Optional.ofNullable(next).map(value -> new Entry<>(value, result.getNumber())));
-        });
+        return stored(key)
+                .doOnError(RaftException.class, failWaiting)
+                .map(Optional::of)
+                .defaultIfEmpty(Optional.empty())
+                .flatMap(stored -> {
+                    Entry<V> before = stored.map(found -> decode(key, found)).orElse(null);
+                    V next = change.apply(before == null ? null : before.value());
+                    if (stored.map(Versioned::value)
+                            .equals(Optional.ofNullable(next).map(this::encode))) {
+                        return Mono.just(Optional.ofNullable(before));
+                    }
+                    return propose(key, next, before == null ? 0L : (Long) before.revision())
+                            .doOnError(RaftException.class, failWaiting)
+                            .filter(result -> result.getOutcome() != Outcome.CHANGED)
+                            .map(result ->
+                                    Optional.ofNullable(next).map(value -> new Entry<>(value, result.getNumber())));
+                });
     }
 
     /** @param revision which the key must have; null: any */
@@ -114,7 +121,8 @@ final class LocalMap<V> implements SharedMap<V> {
     private Entry<V> decode(String key, Versioned stored) {
         try {
             // A slice, because the value shares its array with the key.
-            return new Entry<>(codec.decode(stored.value().asReadOnlyByteBuffer().slice()), stored.revision());
+            return new Entry<>(
+                    codec.decode(stored.value().asReadOnlyByteBuffer().slice()), stored.revision());
         } catch (RuntimeException unreadable) {
             throw new IllegalStateException(
                     "the value of '" + key + "' in the map '" + prefix.substring(0, prefix.length() - 1)

@@ -181,7 +181,8 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         claim.noteObstacle(why);
         if (why instanceof RaftException.OutcomeUnknown && claim.ifFree()) {
             claim.refuse(new RaftException.NotLeader(
-                    "the group did not say whether the lock '" + claim.name() + "' is free: " + why.getMessage(), null));
+                    "the group did not say whether the lock '" + claim.name() + "' is free: " + why.getMessage(),
+                    null));
         } else if (why instanceof RaftException.Rejected || claim.ifFree()) {
             claim.refuse(why);
         }

@@ -33,7 +33,11 @@ record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, LongSuppli
         executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setRemoveOnCancelPolicy(true);
-        return new Workers(Schedulers.fromExecutorService(executor), Schedulers.parallel(), CancelThreads.start(instance, CancelThreads.MAX_THREADS), System::nanoTime);
+        return new Workers(
+                Schedulers.fromExecutorService(executor),
+                Schedulers.parallel(),
+                CancelThreads.start(instance, CancelThreads.MAX_THREADS),
+                System::nanoTime);
     }
 
     /** Tries again for ever, with a pause. */

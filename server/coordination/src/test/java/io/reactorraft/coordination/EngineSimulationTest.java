@@ -31,7 +31,11 @@ class EngineSimulationTest {
     @Test
     @Tag("campaign")
     void locksExcludeOverManySeeds() {
-        run(1_000, 999 + Long.getLong("engine.seeds", 20));
+        run(
+                1_000,
+                999
+                        + Long.getLong(
+                                "engine.seeds", Math.max(2, 20 * Integer.getInteger("campaign.percent", 100) / 100)));
     }
 
     private static void run(long from, long to) {

@@ -26,7 +26,14 @@ class LockSimulationTest {
     @Tag("campaign")
     void locksKeepTheirPromisesOverManySeeds() {
         long first = Long.getLong("locks.first", 1_000);
-        run(first, first + Long.getLong("locks.seeds", 1_500) - 1, CoordinationState::apply, DRIFT);
+        run(
+                first,
+                first
+                        + Long.getLong(
+                                "locks.seeds", Math.max(1, 1_500 * Integer.getInteger("campaign.percent", 100) / 100))
+                        - 1,
+                CoordinationState::apply,
+                DRIFT);
     }
 
     @ParameterizedTest

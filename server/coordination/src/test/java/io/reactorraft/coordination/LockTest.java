@@ -77,13 +77,16 @@ class LockTest {
         await(state -> state.names(Kind.LOCK).requests() == 1);
 
         StepVerifier.create(other.lock("stock").within(Duration.ofMillis(20)).hold(Mono.just("late")))
-                .expectErrorSatisfies(late -> assertThat(late)
-                        .isInstanceOf(TimeoutException.class)
-                        .hasMessage("the lock 'stock' was not acquired within PT0.02S: as far as this instance knows, 'one' holds it"))
+                .expectErrorSatisfies(
+                        late -> assertThat(late)
+                                .isInstanceOf(TimeoutException.class)
+                                .hasMessage(
+                                        "the lock 'stock' was not acquired within PT0.02S: as far as this instance knows, 'one' holds it"))
                 .verify(PATIENCE);
         StepVerifier.create(other.lock("stock").within(Duration.ZERO).hold(Mono.just("late")))
-                .expectErrorSatisfies(late ->
-                        assertThat(late).isInstanceOf(TimeoutException.class).hasMessage("the lock 'stock' is not free: as far as this instance knows, 'one' holds it"))
+                .expectErrorSatisfies(late -> assertThat(late)
+                        .isInstanceOf(TimeoutException.class)
+                        .hasMessage("the lock 'stock' is not free: as far as this instance knows, 'one' holds it"))
                 .verify(PATIENCE);
         await(state -> state.names(Kind.LOCK).requests() == 1);
 
@@ -162,7 +165,10 @@ class LockTest {
         group.node().stop().block(PATIENCE);
 
         StepVerifier.create(cancelled.asMono()).expectComplete().verify(PATIENCE);
-        assertThat(held).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(held)
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withCauseInstanceOf(RaftException.OutcomeUnknown.class);
         StepVerifier.create(one.lock("stock").hold(Mono.just("late")))
                 .expectError(RaftException.Stopped.class)
                 .verify(PATIENCE);

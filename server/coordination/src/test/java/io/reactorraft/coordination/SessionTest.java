@@ -163,7 +163,10 @@ class SessionTest {
         one.group().lastWork().block(PATIENCE);
 
         assertThat(next).succeedsWithin(PATIENCE).isEqualTo("mine");
-        assertThat(held).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(held)
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withCauseInstanceOf(RaftException.OutcomeUnknown.class);
         assertThat(group.look(CoordinationState::instances)).containsExactly("other");
     }
 
