@@ -654,6 +654,37 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- With the sources, an IDE shows the Javadoc. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Maven runs its own execution first in the phase, before the two plugins above have written their files. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-standalone</id>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.6.1</version>
@@ -696,6 +727,9 @@
       <id>checks</id>
       <activation>
         <jdk>17</jdk>
+        <property>
+          <name>!quick</name>
+        </property>
       </activation>
       <build>
         <plugins>
@@ -751,6 +785,19 @@
       </build>
     </profile>
     <profile>
+      <!-- With -Dquick the build only compiles and packs the product: no tests and no checks. -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- Runs the tests with the tag "campaign", and no others. -->
       <id>campaigns</id>
       <properties>
@@ -759,7 +806,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- What Maven Central asks for besides: sources, Javadoc and signatures. -->
+      <!-- What Maven Central asks for besides: Javadoc and signatures. -->
       <id>release</id>
       <build>
         <plugins>
@@ -791,17 +838,6 @@
                     </requireProperty>
                   </rules>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
               </execution>
             </executions>
           </plugin>

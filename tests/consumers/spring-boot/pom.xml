@@ -12,11 +12,22 @@
   <artifactId>spring-boot</artifactId>
   <version>1</version>
 
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-bom</artifactId>
+        <version>${reactor-raft.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-spring-boot-starter</artifactId>
-      <version>${reactor-raft.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -26,7 +37,6 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-coordination</artifactId>
-      <version>${reactor-raft.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -37,7 +47,6 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-spring-boot-starter-test</artifactId>
-      <version>${reactor-raft.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

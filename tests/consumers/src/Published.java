@@ -1,8 +1,6 @@
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,11 +10,6 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilderFactory;
-import org.w3c.dom.Document;
-import org.w3c.dom.Element;
-import org.w3c.dom.Node;
-import org.w3c.dom.NodeList;
 
 /** Reads every POM and jar of a deployed release, and names what Maven Central or a user would miss. */
 final class Published {
@@ -52,11 +45,11 @@ final class Published {
         Set<String> found = new TreeSet<>();
         Set<String> listed = new TreeSet<>();
         for (Path pom : poms) {
-            Element project = read(pom).getDocumentElement();
-            String artifact = text(project, "artifactId");
+            Pom project = new Pom(pom);
+            String artifact = project.text("artifactId");
             published.pom(pom, project);
             if (artifact.equals(BOM)) {
-                listed.addAll(texts(project, "dependencyManagement/dependencies/dependency/artifactId"));
+                listed.addAll(project.texts("dependencyManagement/dependencies/dependency/artifactId"));
             } else {
                 found.add(artifact);
                 published.jars(pom, artifact);
@@ -72,30 +65,13 @@ final class Published {
         System.out.println(found.size() + " artefacts and their BOM have what Maven Central asks for.");
     }
 
-    private void pom(Path pom, Element project) throws IOException {
+    private void pom(Path pom, Pom project) {
         for (String path : REQUIRED) {
-            if (text(project, path).isBlank()) {
+            if (project.text(path).isBlank()) {
                 fault(pom, "has no " + path);
             }
         }
-        for (String path : List.of("parent", "repositories", "build", "profiles")) {
-            if (!nodes(project, path).isEmpty()) {
-                fault(pom, "has a " + path);
-            }
-        }
-        if (Files.readString(pom).replace("${project.version}", "").contains("${")) {
-            fault(pom, "has a property that nobody replaced");
-        }
-        for (Element dependency : nodes(project, "dependencies/dependency")) {
-            if (text(dependency, "version").isBlank()) {
-                fault(pom, "gives no version of " + text(dependency, "artifactId"));
-            }
-            // An application has JUnit 5 or 6 of its own, and the two do not mix.
-            if (text(dependency, "artifactId").equals("reactor-raft-testkit")
-                    && !texts(dependency, "exclusions/exclusion/groupId").contains("org.junit.jupiter")) {
-                fault(pom, "brings the test kit's JUnit");
-            }
-        }
+        project.notStandalone().forEach(what -> fault(pom, what));
         companions(pom);
     }
 
@@ -155,38 +131,5 @@ final class Published {
 
     private void fault(Path file, String what) {
         faults.add(file.getFileName() + " " + what);
-    }
-
-    private static Document read(Path pom) throws Exception {
-        try (InputStream in = Files.newInputStream(pom)) {
-            return DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(in);
-        }
-    }
-
-    private static String text(Element from, String path) {
-        return texts(from, path).stream().findFirst().orElse("");
-    }
-
-    private static List<String> texts(Element from, String path) {
-        return nodes(from, path).stream().map(node -> node.getTextContent().strip()).toList();
-    }
-
-    /** The elements at a path of names, such as {@code scm/url}. */
-    private static List<Element> nodes(Element from, String path) {
-        List<Element> found = List.of(from);
-        for (String name : path.split("/")) {
-            List<Element> next = new ArrayList<>();
-            for (Element element : found) {
-                NodeList children = element.getChildNodes();
-                for (int i = 0; i < children.getLength(); i++) {
-                    Node child = children.item(i);
-                    if (child instanceof Element && child.getNodeName().equals(name)) {
-                        next.add((Element) child);
-                    }
-                }
-            }
-            found = next;
-        }
-        return found;
     }
 }
