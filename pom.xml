@@ -72,6 +72,8 @@
     <!-- Generated code runs on its own runtime version and later ones; Boot 4.1 still brings 4.35. -->
     <protoc.version>4.33.5</protoc.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
+    <!-- As Chronicle has it. -->
+    <jnr-ffi.version>2.2.15</jnr-ffi.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
@@ -97,6 +99,8 @@
     <!-- Chronicle maps memory through JDK internals; see wal/src/main/java/io/reactorraft/wal/JvmFlags.java. -->
     <chronicle.jvm.flags>--add-opens java.base/java.lang.reflect=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Dchronicle.disk.monitor.disable=true</chronicle.jvm.flags>
     <surefire.jvm.flags/>
+    <!-- Most tests end before the optimizing compiler pays off. A module whose tests compute or measure sets this empty. -->
+    <surefire.jit.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</surefire.jit.flags>
     <!-- JUnit tags. Tests that take long are campaigns, and run with the profile of this name. -->
     <test.groups/>
     <test.excludedGroups>campaign</test.excludedGroups>
@@ -434,7 +438,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>${surefire.jvm.flags}</argLine>
+            <argLine>${surefire.jit.flags} ${surefire.jvm.flags}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
@@ -804,6 +808,32 @@
         <test.groups>campaign</test.groups>
         <test.excludedGroups/>
       </properties>
+    </profile>
+    <profile>
+      <!-- Runs the quick tests of each module, and then its campaigns in new JVMs. So CI compiles and checks the code once. -->
+      <id>all-tests</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>campaigns</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>campaign</groups>
+                  <excludedGroups combine.self="override"/>
+                  <reportsDirectory>${project.build.directory}/campaign-reports</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- What Maven Central asks for besides: Javadoc and signatures. -->

@@ -15,6 +15,9 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.wal</module.name>
     <surefire.jvm.flags>${chronicle.jvm.flags}</surefire.jvm.flags>
+    <!-- Its tests mostly wait for the disk: two classes run at once, each in a JVM of its own. -->
+    <forkCount>2</forkCount>
+    <surefire.jit.flags/>
   </properties>
 
   <dependencies>

@@ -16,6 +16,9 @@
     <module.name>io.reactorraft.coordination</module.name>
     <!-- BlockHound adds to classes of the JDK. -->
     <surefire.jvm.flags>-XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
+    <!-- Its tests compute, each on one thread: two classes run at once, each in a JVM of its own. -->
+    <forkCount>2</forkCount>
+    <surefire.jit.flags/>
   </properties>
 
   <dependencies>

@@ -15,6 +15,7 @@
     <surefire.jvm.flags>${chronicle.jvm.flags}</surefire.jvm.flags>
     <main.class>io.reactorraft.benchmarks.BenchmarksMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
+    <surefire.jit.flags/>
   </properties>
 
   <dependencies>

@@ -14,6 +14,7 @@
   <properties>
     <main.class>io.reactorraft.simulation.SimulationMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
+    <surefire.jit.flags/>
   </properties>
 
   <dependencies>

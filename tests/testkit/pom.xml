@@ -14,6 +14,9 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.testkit</module.name>
+    <!-- Its tests compute, each on one thread: two classes run at once, each in a JVM of its own. -->
+    <forkCount>2</forkCount>
+    <surefire.jit.flags/>
   </properties>
 
   <dependencies>

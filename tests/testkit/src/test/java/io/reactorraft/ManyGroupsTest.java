@@ -18,10 +18,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.Disposables;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
@@ -35,9 +36,13 @@ class ManyGroupsTest {
 
     @Tag("campaign")
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @MethodSource("seeds")
     void fiftyDoNotNoticeEachOther(long seed) {
         new Simulated(seed, 50).run();
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Math.max(1, 5 * Integer.getInteger("campaign.percent", 100) / 100));
     }
 
     private static final class Simulated extends ManyGroups {

@@ -13,11 +13,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * However often a group of three starts and stops in one JVM, nothing is left of it: no thread, file, mapped segment or
- * direct memory. {@code -Draft.cycles=1000} says how often; 100 unless given.
+ * direct memory. {@code -Draft.cycles=1000} says how often; 100 in a full campaign.
  */
 @Tag("campaign")
 class CyclesTest {
-    private static final int CYCLES = Integer.getInteger("raft.cycles", 100);
+    private static final int CYCLES =
+            Integer.getInteger("raft.cycles", Math.max(30, Integer.getInteger("campaign.percent", 100)));
 
     private static final RaftConfig HURRIED =
             RaftConfig.defaults().withTimeouts(Duration.ofMillis(10), Duration.ofMillis(100));

@@ -65,7 +65,7 @@ class TortureTest {
         int exit = torture(
                 "run",
                 "--minutes",
-                "2",
+                Integer.toString(Math.max(1, 2 * Integer.getInteger("campaign.percent", 100) / 100)),
                 "--seed",
                 "7",
                 "--nemesis",

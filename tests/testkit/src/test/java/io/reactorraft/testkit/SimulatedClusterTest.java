@@ -77,8 +77,9 @@ class SimulatedClusterTest {
         SimulatedCluster<Long, Long> cluster = SimulatedCluster.of(Counter::new)
                 .commands(random -> random.nextLong(-1, 10))
                 .asPart();
-        cluster.check(1_000, 1_600);
-        cluster.nodes(5).changingMembers().check(2_000, 2_200);
+        int percent = Integer.getInteger("campaign.percent", 100);
+        cluster.check(1_000, 1_000 + 6L * percent);
+        cluster.nodes(5).changingMembers().check(2_000, 2_000 + 2L * percent);
     }
 
     @Test
