@@ -2,60 +2,95 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.RaftException;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of a session that are over, and can never hold a lock again, in whatever order messages arrive.
  *
  * <p>Kept as ranges. A session closes each of its numbers in the end, so there is at most one range more than there are numbers that
  * are still open or on their way: a lock that was released leaves nothing behind.
+ *
+ * <p>{@link Rules#FIRST} limits the closed ranges, and so refuses releases. {@link Rules#SECOND} limits the ranges of <em>used</em>
+ * numbers, whether closed or open. Closing an open request does not change those.
  */
 final class ClosedRequests {
-    private final TreeMap<Long, Long> lastByFirst = new TreeMap<>();
+    private final NumberRanges closed = new NumberRanges();
     private final int maxRanges;
 
-    ClosedRequests() {
-        this(Limits.MAX_RANGES);
-    }
+    /** Closed and open numbers. Derived from both when version 2 first needs it, so no snapshot has it. */
+    private @Nullable NumberRanges used;
 
     ClosedRequests(int maxRanges) {
         this.maxRanges = maxRanges;
     }
 
-    boolean contains(long request) {
-        Map.Entry<Long, Long> range = lastByFirst.floorEntry(request);
-        return range != null && request <= range.getValue();
+    int maxRanges() {
+        return maxRanges;
     }
 
-    /** Closes a request; nothing changes if it is closed already. */
-    void add(long request) {
-        if (contains(request)) {
-            return;
-        }
-        Map.Entry<Long, Long> before = lastByFirst.floorEntry(request);
-        boolean joinsBefore = before != null && before.getValue() == request - 1;
-        Long lastBehind = lastByFirst.get(request + 1);
-        if (!joinsBefore && lastBehind == null && lastByFirst.size() >= maxRanges) {
+    boolean contains(long request) {
+        return closed.contains(request);
+    }
+
+    /** Closes a request as version 1 does; nothing changes if it is closed already. */
+    void closeOrRefuse(long request) {
+        if (closed.isApart(request) && closed.size() >= maxRanges) {
             throw new RaftException.Rejected(
                     "the session has left out too many numbers of requests: " + maxRanges + " ranges are closed");
         }
-        if (lastBehind != null) {
-            lastByFirst.remove(request + 1);
-        }
-        lastByFirst.put(joinsBefore ? before.getKey() : request, lastBehind != null ? lastBehind : request);
+        closed.add(request);
     }
 
-    /** First and last number of each range, in their order. */
+    /**
+     * Whether the session may ask for a name with this number.
+     *
+     * @param open the numbers of the session that hold a name or wait for one
+     */
+    boolean hasRoomFor(long request, Supplier<LongStream> open) {
+        NumberRanges all = used(open);
+        return all.size() < maxRanges || !all.isApart(request);
+    }
+
+    /** The request holds a name or waits for one. */
+    void markUsed(long request, Supplier<LongStream> open) {
+        used(open).add(request);
+    }
+
+    /**
+     * Closes a request, and never refuses. If the number is new and makes one range too many, the lowest numbers that the session has left
+     * out are closed as well.
+     */
+    void close(long request, Supplier<LongStream> open) {
+        boolean hasRoom = hasRoomFor(request, open);
+        NumberRanges all = used(open);
+        all.add(request);
+        closed.add(request);
+        if (!hasRoom) {
+            NumberRanges.Gap gap = all.lowestGap();
+            all.addRange(gap.first(), gap.last());
+            closed.addRange(gap.first(), gap.last());
+        }
+    }
+
+    private NumberRanges used(Supplier<LongStream> open) {
+        NumberRanges all = used;
+        if (all == null) {
+            all = new NumberRanges();
+            all.restore(closed.bounds());
+            open.get().forEach(all::add);
+            used = all;
+        }
+        return all;
+    }
+
+    /** First and last number of each closed range, in their order. */
     List<Long> ranges() {
-        return lastByFirst.entrySet().stream()
-                .flatMap(range -> List.of(range.getKey(), range.getValue()).stream())
-                .toList();
+        return closed.bounds();
     }
 
     void restore(List<Long> ranges) {
-        for (int i = 0; i < ranges.size(); i += 2) {
-            lastByFirst.put(ranges.get(i), ranges.get(i + 1));
-        }
+        closed.restore(ranges);
     }
 }

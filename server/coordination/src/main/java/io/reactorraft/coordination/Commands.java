@@ -7,10 +7,14 @@ import io.reactorraft.coordination.proto.End;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Release;
+import io.reactorraft.coordination.proto.Silence;
 import io.reactorraft.coordination.serving.ClientSessions;
 
 /** Makes the commands of sessions, locks and leaderships. */
 final class Commands {
+    /** No session ever counts so many heartbeats. */
+    private static final long NO_BEAT = Long.MAX_VALUE;
+
     private Commands() {}
 
     static Command open(String instance, long sessionMillis) {
@@ -21,11 +25,17 @@ final class Commands {
 
     /** A client that is no member opens a session. */
     static Command openForClient(String name, long sessionMillis) {
+        return openForClient(name, sessionMillis, 0);
+    }
+
+    /** The same, for a client that showed a token. */
+    static Command openForClient(String name, long sessionMillis, long caller) {
         return Command.newBuilder()
                 .setOpen(Open.newBuilder()
                         .setInstance(name)
                         .setSessionMillis((int) sessionMillis)
-                        .setClient(true))
+                        .setClient(true)
+                        .setCaller(caller))
                 .build();
     }
 
@@ -44,6 +54,16 @@ final class Commands {
     static Command end(long session, long beat) {
         return Command.newBuilder()
                 .setEnd(End.newBuilder().setSession(session).setBeat(beat))
+                .build();
+    }
+
+    /** Notes that no heartbeat has followed this one for so long. Members of version 1 take it for an end that comes too late. */
+    static Command silence(long session, long beat, int millis) {
+        return Command.newBuilder()
+                .setEnd(End.newBuilder()
+                        .setSession(session)
+                        .setBeat(NO_BEAT)
+                        .setSilence(Silence.newBuilder().setBeat(beat).setMillis(millis)))
                 .build();
     }
 

@@ -1,5 +1,9 @@
 package io.reactorraft.coordination;
 
+import static io.reactorraft.coordination.Results.answer;
+import static io.reactorraft.coordination.Results.done;
+import static io.reactorraft.coordination.Results.refused;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -18,6 +22,7 @@ import io.reactorraft.coordination.proto.Put;
 import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
+import io.reactorraft.coordination.proto.Result.Reason;
 import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.serving.ServedState;
 import io.reactorraft.coordination.store.SortedTree;
@@ -41,6 +46,8 @@ import reactor.core.publisher.Mono;
  *
  * <p>Time plays no part in it. A session ends by a command, which names the last heartbeat that its proposer knew. If a later one has
  * come, nothing happens.
+ *
+ * <p>Whoever changes what a command does adds a version to {@link Rules}.
  */
 final class CoordinationState implements ServedState {
     private static final Codec<Command> COMMANDS = codec(Command.parser());
@@ -51,24 +58,35 @@ final class CoordinationState implements ServedState {
     private final Host host = new Host();
     private final HeldNames locks = new HeldNames(false, host);
     private final HeldNames leaderships = new HeldNames(true, host);
+    private final RequestNumbers requestNumbers = new RequestNumbers(this::names);
     private final CopyOnWriteArrayList<StateListener> listeners = new CopyOnWriteArrayList<>();
     private SortedTree entries = SortedTree.empty();
 
     /** What both kinds of names need. */
     private final class Host implements HeldNames.Host {
         private Instant now = Instant.EPOCH;
+        private Rules rules = Rules.FIRST;
 
         @Override
-        public void requireRoom() {
+        public void requireRoom(int nameBytes) {
             if (locks.requests() + leaderships.requests() >= Limits.MAX_REQUESTS) {
                 throw new RaftException.Rejected("the group has " + Limits.MAX_REQUESTS
                         + " locks and requests for locks, and takes no more: release some");
+            }
+            long held = locks.nameBytes() + leaderships.nameBytes();
+            if (rules != Rules.FIRST && nameBytes > 0 && held + nameBytes > Limits.MAX_NAME_BYTES) {
+                throw new RaftException.Rejected("the names of the locks and leaderships that are held take " + held
+                        + " of " + Limits.MAX_NAME_BYTES + " bytes: release some, or use shorter names");
             }
         }
 
         @Override
         public long nextFence() {
-            return numbers.next(now);
+            return nextNumber();
+        }
+
+        long nextNumber() {
+            return numbers.next(now, rules);
         }
 
         @Override
@@ -144,6 +162,11 @@ final class CoordinationState implements ServedState {
     }
 
     @Override
+    public int version() {
+        return Rules.LATEST_VERSION;
+    }
+
+    @Override
     public Codec<Command> commandCodec() {
         return COMMANDS;
     }
@@ -156,6 +179,7 @@ final class CoordinationState implements ServedState {
     @Override
     public Result apply(Committed<Command> entry) {
         host.now = entry.time();
+        host.rules = Rules.of(entry.version());
         Command command = entry.command();
         return switch (command.getChangeCase()) {
             case OPEN -> open(command.getOpen());
@@ -188,8 +212,9 @@ final class CoordinationState implements ServedState {
             throw new RaftException.Rejected(
                     "the group has " + Limits.MAX_SESSIONS + " sessions, and takes no more until some have ended");
         }
-        long id = numbers.next(host.now);
-        sessions.put(id, new OwnerSession(id, open.getInstance(), millis, open.getClient(), 0));
+        long id = host.nextNumber();
+        long caller = host.rules == Rules.FIRST ? 0 : open.getCaller();
+        sessions.put(id, new OwnerSession(id, open.getInstance(), millis, open.getClient(), 0, caller));
         changed();
         return done(id);
     }
@@ -203,6 +228,9 @@ final class CoordinationState implements ServedState {
         OwnerSession session = sessions.get(end.getSession());
         if (session == null) {
             return answer(Outcome.NO_SESSION, 0);
+        }
+        if (host.rules != Rules.FIRST && end.hasSilence() && end.getSilence().getBeat() == session.beat()) {
+            session.noteSilence(end.getSilence().getMillis());
         }
         if (end.hasBeat() && end.getBeat() != session.beat()) { // it lives, as its proposer did not know
             return answer(Outcome.REFUSED, session.beat());
@@ -225,20 +253,25 @@ final class CoordinationState implements ServedState {
             return answer(Outcome.NO_SESSION, 0);
         }
         if (session.closed().contains(acquire.getRequest())) {
-            return answer(Outcome.REFUSED, 0);
+            return refused(Reason.OVER, host.rules);
         }
         HeldNames names = names(acquire.getKind());
         Request request = new Request(session.id(), acquire.getRequest());
+        String mistake = requestNumbers.whyNotAcquire(session, acquire, host.rules);
+        if (mistake != null) {
+            return Results.mistake(mistake);
+        }
         long fence = names.acquire(request, acquire.getName(), !acquire.getIfFree());
+        requestNumbers.markUsed(session, request.number(), host.rules);
         if (fence != 0) {
             changed(acquire.getKind());
             return done(fence);
         }
         if (acquire.getIfFree()) {
             names.release(request, acquire.getName()); // it may have waited before
-            session.closed().add(acquire.getRequest());
+            requestNumbers.close(session, request.number(), host.rules);
             listeners.forEach(each -> each.closed(request)); // it may still wait on another member
-            return answer(Outcome.REFUSED, 0);
+            return refused(Reason.TAKEN, host.rules);
         }
         return answer(Outcome.WAITING, 0);
     }
@@ -248,7 +281,11 @@ final class CoordinationState implements ServedState {
         if (session == null) {
             return answer(Outcome.NO_SESSION, 0);
         }
-        session.closed().add(release.getRequest()); // first, since it may refuse
+        String mistake = requestNumbers.whyNotRelease(release, host.rules);
+        if (mistake != null) {
+            return Results.mistake(mistake);
+        }
+        requestNumbers.close(session, release.getRequest(), host.rules); // first, since version 1 may refuse
         Request request = new Request(session.id(), release.getRequest());
         names(release.getKind()).release(request, release.getName());
         listeners.forEach(each -> each.closed(request));
@@ -266,10 +303,10 @@ final class CoordinationState implements ServedState {
         }
         if (put.hasValue()) {
             requireRoomInMap(key, put.getValue());
-            setEntry(put.getKeyBytes(), new Versioned(put.getValue(), numbers.next(host.now)));
+            setEntry(put.getKeyBytes(), new Versioned(put.getValue(), host.nextNumber()));
         } else {
             entries = entries.without(key);
-            numbers.next(host.now);
+            host.nextNumber();
         }
         changed();
         return done(numbers.latest());
@@ -342,7 +379,7 @@ final class CoordinationState implements ServedState {
         listeners.forEach(StateListener::changed);
     }
 
-    private static String word(Kind kind) {
+    static String word(Kind kind) {
         return kind == Kind.LEADERSHIP ? "leadership" : "lock";
     }
 
@@ -351,14 +388,6 @@ final class CoordinationState implements ServedState {
             throw new RaftException.Rejected(
                     what + " has 1 to " + Limits.MAX_NAME + " characters, got " + text.length());
         }
-    }
-
-    private static Result done(long number) {
-        return answer(Outcome.DONE, number);
-    }
-
-    private static Result answer(Outcome outcome, long number) {
-        return Result.newBuilder().setOutcome(outcome).setNumber(number).build();
     }
 
     private static <T extends MessageLite> Codec<T> codec(Parser<T> parser) {

@@ -1,6 +1,6 @@
 package io.reactorraft.coordination;
 
-import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,18 +19,21 @@ import org.jspecify.annotations.Nullable;
 final class HeldNames {
     private final Map<String, Holding> holdings = new TreeMap<>(); // in an order that is the same on every replica
     private final Map<Long, Integer> heldBySession = new HashMap<>();
+    private final SessionRequests open = new SessionRequests();
     private final boolean spreads;
     private final Host host;
     private int requests;
+    private long nameBytes;
 
     /** What the names need of the state that they are part of. */
     interface Host {
         /**
          * Called before a request is added.
          *
+         * @param nameBytes what the request adds to {@link HeldNames#nameBytes}
          * @throws io.reactorraft.RaftException.Rejected if there are too many
          */
-        void requireRoom();
+        void requireRoom(int nameBytes);
 
         /** The number of a new grant, higher than all before. */
         long nextFence();
@@ -43,11 +47,13 @@ final class HeldNames {
 
     /** A name that is held. */
     static final class Holding {
+        private final String name; // all requests share this copy
         private Request owner;
         private long fence;
         private Set<Request> waiting = Set.of(); // most locks have nobody who waits
 
-        private Holding(Request owner, long fence) {
+        private Holding(String name, Request owner, long fence) {
+            this.name = name;
             this.owner = owner;
             this.fence = fence;
         }
@@ -94,24 +100,46 @@ final class HeldNames {
         return requests;
     }
 
+    /** Bytes of the names that are held, in UTF-8. */
+    long nameBytes() {
+        return nameBytes;
+    }
+
+    /** How many names the session holds or waits for. */
+    int requestsOf(long session) {
+        return open.of(session).size();
+    }
+
+    /** The numbers of the session that hold a name or wait for one. */
+    LongStream numbersOf(long session) {
+        return open.of(session).stream().mapToLong(SessionRequests.Open::number);
+    }
+
+    /** A name that the request holds or waits for; null: none. */
+    @Nullable
+    String nameOf(Request request) {
+        return open.nameOf(request);
+    }
+
+    /** Whether the request holds this name or waits for it. */
+    boolean has(Request request, String name) {
+        Holding held = holdings.get(name);
+        return held != null && (held.owner.equals(request) || held.waiting.contains(request));
+    }
+
     /** The fence if the request has the name now, or 0. Then it waits, unless it must not. */
     long acquire(Request request, String name, boolean waits) {
         Holding held = holdings.get(name);
         if (held == null) {
-            host.requireRoom();
-            held = new Holding(request, host.nextFence());
-            holdings.put(name, held);
-            requests++;
-            countHeld(held.owner);
-            return held.fence;
+            host.requireRoom(bytes(name));
+            return hold(name, request, host.nextFence()).fence;
         }
         if (held.owner.equals(request)) { // the same command once more
             return held.fence;
         }
         if (waits && !held.waiting.contains(request)) {
-            host.requireRoom();
-            held.enqueue(request);
-            requests++;
+            host.requireRoom(0);
+            enqueue(held, request);
         }
         return 0;
     }
@@ -123,51 +151,73 @@ final class HeldNames {
             return false;
         }
         if (held.owner.equals(request)) {
-            pass(name, held);
+            pass(held);
             return true;
         }
-        boolean waited = !held.waiting.isEmpty() && held.waiting.remove(request);
-        requests -= waited ? 1 : 0;
-        return waited;
+        return dequeue(held, request);
     }
 
     /** The session waits for nothing any more. Comes before {@link #release(long)}, or it would be granted what it gives back. */
     void stopWaiting(long session) {
-        for (Holding held : holdings.values()) {
-            int before = held.waiting.size();
-            if (before > 0) {
-                held.waiting.removeIf(request -> request.session == session);
-                requests -= before - held.waiting.size();
-            }
+        for (SessionRequests.Open each : List.copyOf(open.of(session))) {
+            dequeue(holding(each.name()), new Request(session, each.number()));
         }
     }
 
-    /** Gives back all that the session has. */
+    /** Gives back all that the session has, in the order of the names: that order decides which grant gets which fence. */
     void release(long session) {
-        List<String> names = new ArrayList<>();
-        holdings.forEach((name, held) -> {
-            if (held.owner.session == session) {
-                names.add(name);
-            }
-        });
-        names.forEach(name -> pass(name, holding(name)));
+        List<String> names = open.of(session).stream()
+                .map(SessionRequests.Open::name)
+                .sorted()
+                .toList();
+        names.forEach(name -> pass(holding(name)));
     }
 
     void clear() {
         holdings.clear();
         heldBySession.clear();
+        open.clear();
         requests = 0;
+        nameBytes = 0;
     }
 
     /** Puts a name back as a snapshot has it: the owner's request, then those that wait. */
     void restore(String name, long fence, List<Request> all) {
-        Holding held = new Holding(all.get(0), fence);
-        all.subList(1, all.size()).forEach(held::enqueue);
-        if (holdings.put(name, held) != null) {
+        if (holdings.containsKey(name)) {
             throw new IllegalStateException("the snapshot is damaged: '" + name + "' is held twice");
         }
-        requests += all.size();
-        countHeld(held.owner);
+        Holding held = hold(name, all.get(0), fence);
+        all.subList(1, all.size()).forEach(request -> enqueue(held, request));
+    }
+
+    private Holding hold(String name, Request owner, long fence) {
+        Holding held = new Holding(name, owner, fence);
+        holdings.put(name, held);
+        nameBytes += bytes(name);
+        requests++;
+        open.add(owner, name);
+        countHeld(owner);
+        return held;
+    }
+
+    private void enqueue(Holding held, Request request) {
+        held.enqueue(request);
+        requests++;
+        open.add(request, held.name);
+    }
+
+    /** Whether the request waited. */
+    private boolean dequeue(Holding held, Request request) {
+        if (held.waiting.isEmpty() || !held.waiting.remove(request)) {
+            return false;
+        }
+        requests--;
+        open.remove(request, held.name);
+        return true;
+    }
+
+    private static int bytes(String name) {
+        return name.getBytes(StandardCharsets.UTF_8).length;
     }
 
     private Holding holding(String name) {
@@ -178,11 +228,13 @@ final class HeldNames {
         return held;
     }
 
-    private void pass(String name, Holding held) {
+    private void pass(Holding held) {
         requests--;
+        open.remove(held.owner, held.name);
         heldBySession.computeIfPresent(held.owner.session, (session, count) -> count == 1 ? null : count - 1);
         if (held.waiting.isEmpty()) {
-            holdings.remove(name);
+            holdings.remove(held.name);
+            nameBytes -= bytes(held.name);
             return;
         }
         held.owner = next(held.waiting);

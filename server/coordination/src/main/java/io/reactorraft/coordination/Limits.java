@@ -13,7 +13,10 @@ final class Limits {
     /** Names held at a time, and requests that wait for one. */
     static final int MAX_REQUESTS = 200_000;
 
-    /** Ranges of requests that are over, of one session. */
+    /** Bytes of all names that are held, in UTF-8. Since {@link Rules#SECOND}. */
+    static final long MAX_NAME_BYTES = 16 * 1024 * 1024;
+
+    /** Ranges of request numbers of one session: see {@link ClosedRequests}. */
     static final int MAX_RANGES = 2 * MAX_REQUESTS;
 
     /** The same for the session of a client, which may leave out numbers as it likes. */

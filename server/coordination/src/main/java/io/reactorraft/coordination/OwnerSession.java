@@ -7,9 +7,16 @@ final class OwnerSession {
     private final int millis;
     private final boolean client;
     private final ClosedRequests closed;
+    private final long caller;
     private long beat;
+    private int silentMillis;
 
     OwnerSession(long id, String instance, int millis, boolean client, long beat) {
+        this(id, instance, millis, client, beat, 0);
+    }
+
+    OwnerSession(long id, String instance, int millis, boolean client, long beat, long caller) {
+        this.caller = caller;
         this.id = id;
         this.instance = instance;
         this.millis = millis;
@@ -37,12 +44,27 @@ final class OwnerSession {
         return client;
     }
 
+    /** Who showed a token to open the session; 0: nobody, or version 1 was in force. */
+    long caller() {
+        return caller;
+    }
+
+    /** At least so much time has passed since the latest heartbeat, as members have noted in the log. */
+    int silentMillis() {
+        return silentMillis;
+    }
+
+    void noteSilence(int millisSinceBeat) {
+        silentMillis = Math.max(silentMillis, millisSinceBeat);
+    }
+
     /** How many heartbeats have come. */
     long beat() {
         return beat;
     }
 
     long countBeat() {
+        silentMillis = 0;
         return ++beat;
     }
 

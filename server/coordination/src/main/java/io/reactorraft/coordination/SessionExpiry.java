@@ -1,6 +1,7 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.Consistency;
+import io.reactorraft.coordination.proto.Command;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,11 +17,15 @@ import reactor.core.publisher.Flux;
  * monotonic clock, and begins to count anew with each leadership. It names the last heartbeat that it saw, so a session whose next one has
  * come lives on, however late the leader's word arrives.
  *
- * <p>Other members do the same after twice that time. So nothing is held for ever while a program leads that does not use locks.
+ * <p>Every member does the same after twice that time, whoever led meanwhile. So nothing is held for ever while leaders keep changing, or
+ * while a program leads that does not use locks. The leader notes a long silence in the log, so that a restart does not lose the count.
  */
 final class SessionExpiry {
     /** How often it looks in the time of a session. */
     private static final int LOOKS = 15;
+
+    /** No session outlives so many times its time without a heartbeat. */
+    private static final int LONGEST_SILENCE = 2;
 
     private final Group group;
     private final Workers workers;
@@ -28,13 +33,26 @@ final class SessionExpiry {
     private final Disposable.Swap running = Disposables.swap();
     private final Map<Long, Seen> sessions = new HashMap<>();
     private final Set<Long> ending = new HashSet<>();
+    private final Set<Long> noting = new HashSet<>();
     private boolean led;
+    private long ledSince;
 
-    /** A heartbeat, and when it was first seen here. */
-    private record Seen(Beat beat, long since) {}
+    /** A heartbeat, and a moment at which it had certainly come. */
+    private static final class Seen {
+        private final long beat;
+        private final long since;
 
-    /** The latest heartbeat of a session. */
-    record Beat(long number, int sessionMillis) {}
+        /** The longest silence that this member has asked the group to note, in nanoseconds. */
+        private long proposed;
+
+        Seen(long beat, long since) {
+            this.beat = beat;
+            this.since = since;
+        }
+    }
+
+    /** The latest heartbeat of a session, and the silence after it that the log has noted. */
+    record Beat(long number, int sessionMillis, int silentMillis) {}
 
     SessionExpiry(Group group, Workers workers, Duration sessionTime) {
         this.group = group;
@@ -60,34 +78,46 @@ final class SessionExpiry {
 
     private static Map<Long, Beat> beats(CoordinationState state) {
         Map<Long, Beat> beats = new HashMap<>();
-        state.sessions().forEach((id, session) -> beats.put(id, new Beat(session.beat(), session.millis())));
+        state.sessions()
+                .forEach((id, session) ->
+                        beats.put(id, new Beat(session.beat(), session.millis(), session.silentMillis())));
         return beats;
     }
 
     private void judge(Map<Long, Beat> beats) {
+        long now = workers.nanoTime().getAsLong();
         boolean leads = group.leads();
         if (leads && !led) {
-            sessions.clear();
+            ledSince = now;
         }
         led = leads;
-        long now = workers.nanoTime().getAsLong();
         sessions.keySet().retainAll(beats.keySet());
-        beats.forEach((id, beat) -> {
-            Seen seen = sessions.get(id);
-            if (seen == null || !seen.beat.equals(beat)) {
-                sessions.put(id, new Seen(beat, now));
-            } else if (now - seen.since >= TimeUnit.MILLISECONDS.toNanos(beat.sessionMillis) * (leads ? 1 : 2)) {
-                end(id, beat);
-            }
-        });
+        beats.forEach((id, beat) -> judge(id, beat, now));
     }
 
-    /** Asks once at a time, however long the group takes to answer. */
-    private void end(long id, Beat beat) {
-        if (ending.add(id)) {
-            group.propose(Commands.end(id, beat.number))
+    private void judge(long id, Beat beat, long now) {
+        long noted = TimeUnit.MILLISECONDS.toNanos(beat.silentMillis);
+        Seen seen = sessions.get(id);
+        if (seen == null || seen.beat != beat.number || now - seen.since < noted) {
+            seen = new Seen(beat.number, now - noted);
+            sessions.put(id, seen);
+        }
+        long silent = now - seen.since;
+        long time = TimeUnit.MILLISECONDS.toNanos(beat.sessionMillis);
+        if (silent >= LONGEST_SILENCE * time || (led && Math.min(silent, now - ledSince) >= time)) {
+            propose(ending, id, Commands.end(id, beat.number));
+        } else if (led && silent - Math.max(noted, seen.proposed) >= time / 2) {
+            seen.proposed = silent; // version 1 notes nothing, and is not asked at every look
+            propose(noting, id, Commands.silence(id, beat.number, (int) TimeUnit.NANOSECONDS.toMillis(silent)));
+        }
+    }
+
+    /** Asks once at a time for a session, however long the group takes to answer. */
+    private void propose(Set<Long> underWay, long id, Command command) {
+        if (underWay.add(id)) {
+            group.propose(command)
                     .publishOn(workers.owner())
-                    .doFinally(end -> ending.remove(id))
+                    .doFinally(end -> underWay.remove(id))
                     .subscribe(done -> {}, tryAgain -> {});
         }
     }

@@ -41,6 +41,9 @@ final class StateHash {
                 .add(session.beat())
                 .add(closed.size());
         closed.forEach(digest::add);
+        if (session.caller() != 0 || session.silentMillis() != 0) { // never under version 1
+            digest.add(session.caller()).add(session.silentMillis());
+        }
     }
 
     private static void add(Digest digest, String name, Holding holding) {

@@ -60,7 +60,13 @@ final class StateReader {
 
     private void add(StoredSession stored) {
         OwnerSession session = new OwnerSession(
-                stored.getId(), stored.getInstance(), stored.getSessionMillis(), stored.getClient(), stored.getBeat());
+                stored.getId(),
+                stored.getInstance(),
+                stored.getSessionMillis(),
+                stored.getClient(),
+                stored.getBeat(),
+                stored.getCaller());
+        session.noteSilence(stored.getSilentMillis());
         session.closed().restore(stored.getClosedList());
         state.sessions().put(session.id(), session);
     }

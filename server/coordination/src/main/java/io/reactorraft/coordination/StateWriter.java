@@ -57,6 +57,8 @@ final class StateWriter {
                 .setSessionMillis(session.millis())
                 .setBeat(session.beat())
                 .setClient(session.client())
+                .setCaller(session.caller())
+                .setSilentMillis(session.silentMillis())
                 .addAllClosed(session.closed().ranges())
                 .build();
         part.addSessions(stored);

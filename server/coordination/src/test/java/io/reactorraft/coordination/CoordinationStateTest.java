@@ -270,15 +270,15 @@ class CoordinationStateTest {
     void remembersSoManyGapsBetweenClosedRequests() {
         ClosedRequests closed = new ClosedRequests(3);
         for (long request = 2; request <= 6; request += 2) {
-            closed.add(request);
+            closed.closeOrRefuse(request);
         }
-        assertThatThrownBy(() -> closed.add(8))
+        assertThatThrownBy(() -> closed.closeOrRefuse(8))
                 .isInstanceOf(RaftException.Rejected.class)
                 .hasMessageContaining("3 ranges");
-        closed.add(3);
+        closed.closeOrRefuse(3);
         assertThat(closed.ranges()).isEqualTo(List.of(2L, 4L, 6L, 6L));
-        closed.add(5);
-        closed.add(1);
+        closed.closeOrRefuse(5);
+        closed.closeOrRefuse(1);
         assertThat(closed.ranges()).isEqualTo(List.of(1L, 6L));
     }
 

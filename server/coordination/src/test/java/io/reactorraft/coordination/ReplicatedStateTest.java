@@ -27,7 +27,8 @@ class ReplicatedStateTest {
     @Test
     @Tag("campaign")
     void replicasAgreeOverManySeeds() {
-        check(1_000, 1_999);
+        int seeds = Math.max(1, 1_000 * Integer.getInteger("campaign.percent", 100) / 100);
+        check(1_000, 999 + seeds);
     }
 
     private static void check(long from, long to) {
@@ -106,6 +107,11 @@ class ReplicatedStateTest {
         @Override
         public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
             return state.restore(snapshot);
+        }
+
+        @Override
+        public int version() {
+            return state.version();
         }
 
         @Override

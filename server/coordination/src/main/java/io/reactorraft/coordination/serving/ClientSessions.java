@@ -1,5 +1,6 @@
 package io.reactorraft.coordination.serving;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,8 @@ import reactor.core.publisher.Mono;
  * others what the session had. So the client must end its work when four fifths of that time have passed since it sent the last heartbeat
  * that was confirmed.
  *
- * <p>Errors: as {@link RaftNode#propose}. Every request may be made again, on any member.
+ * <p>Errors: as {@link RaftNode#propose}. Every request may be made again, on any member. A limit of the group is {@code Overloaded}. A
+ * request that can never succeed is {@code Rejected}: its number is in use for another name, or leaves one gap too many.
  */
 public interface ClientSessions {
 
@@ -28,6 +30,20 @@ public interface ClientSessions {
      * @return DONE and the session
      */
     Mono<Answer> open(String client, Duration time);
+
+    /**
+     * The same, and the session remembers who opened it, once all members know version 2 of the coordination.
+     *
+     * @param caller stands for whoever showed a token; 0: nobody
+     */
+    default Mono<Answer> open(String client, Duration time, long caller) {
+        return open(client, time);
+    }
+
+    /** What the group knows of a session; empty: it has ended. */
+    default Mono<Session> session(long session, Consistency consistency) {
+        return Mono.error(new UnsupportedOperationException("these sessions cannot be looked up"));
+    }
 
     /** Keeps the session alive. DONE, or ENDED. */
     Mono<Answer> heartbeat(long session);
@@ -70,6 +86,15 @@ public interface ClientSessions {
             }
         }
     }
+
+    /**
+     * A session that lives.
+     *
+     * @param client what it calls itself
+     * @param caller who opened it; 0: not known
+     * @param requests how many names it holds or waits for
+     */
+    record Session(String client, long caller, int requests) {}
 
     /**
      * What became of a request.

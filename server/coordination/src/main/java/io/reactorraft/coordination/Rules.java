@@ -1,0 +1,34 @@
+package io.reactorraft.coordination;
+
+/**
+ * The versions of the rules of {@link CoordinationState}. Each entry says which version applies to it, so a replayed log gives the state
+ * that it gave before.
+ *
+ * <p>Snapshots and the hash have no version of their own. Whatever version 2 adds to the state is left out of both while it is empty, and
+ * it is empty as long as version 1 is in force.
+ */
+enum Rules {
+    /** Those of commit {@code 5d91a31c}. Never change what they do: replicas of that release apply the same entries. */
+    FIRST,
+
+    /**
+     * Version 2:
+     *
+     * <ul>
+     *   <li>The limit on gaps refuses an acquire, and never a release.
+     *   <li>A request number that is in use for one name is refused for every other name.
+     *   <li>A refusal tells its reason.
+     *   <li>Held names count against {@link Limits#MAX_NAME_BYTES}.
+     *   <li>After a new beginning, the counter does not get ahead of the clock.
+     *   <li>A session keeps its caller, and how long it has been silent.
+     * </ul>
+     */
+    SECOND;
+
+    static final int LATEST_VERSION = 2;
+
+    /** The node applies no entry of a version above {@link #LATEST_VERSION}. */
+    static Rules of(int version) {
+        return version < 2 ? FIRST : SECOND;
+    }
+}
