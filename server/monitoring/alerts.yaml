@@ -209,6 +209,13 @@ groups:
         annotations:
           summary: "A member of {{ $labels.job }} has lost acknowledged entries with the power"
           action: Nothing, if most members kept theirs. Else compare the data with a backup.
+      - alert: RaftWriteUndone
+        expr: raft_alarm{kind="write-undone"} == 1
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} has undone a write that it may have acknowledged"
+          action: Check what depends on the skipped command. Then restart the member.
       - alert: RaftTimeAhead
         expr: raft_alarm{kind="time-ahead"} == 1
         labels:

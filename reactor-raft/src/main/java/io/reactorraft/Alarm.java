@@ -37,6 +37,8 @@ public record Alarm(Kind kind, String message) {
         /** Two members have acknowledged different writes: a data directory was put back from an older copy, or cloned. */
         TWO_HISTORIES,
         /** The log's time is more than a minute ahead of most voters' clocks, and stands still until they reach it. */
-        TIME_AHEAD
+        TIME_AHEAD,
+        /** The group has skipped an entry that this member had applied, and may have acknowledged. It lasts until the node ends. */
+        WRITE_UNDONE
     }
 }

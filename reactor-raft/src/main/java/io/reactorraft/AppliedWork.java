@@ -52,6 +52,15 @@ final class AppliedWork {
         });
     }
 
+    /** The state loses an entry that was applied here. A member that reads of the time before it joined has acknowledged nothing. */
+    void undid(long index, boolean isCertain) {
+        parts.node().loop().post(core -> {
+            if (parts.directory().knowsItself()) {
+                parts.health().undid(index, isCertain);
+            }
+        });
+    }
+
     /** A snapshot took the place of the whole state. */
     void restored(SnapshotMetadata snapshot, Roster roster) {
         parts.snapshots().beginsWith(snapshot);

@@ -59,6 +59,7 @@ final class Applier<C, R> {
             settingsBefore; // while entries are applied again: a promised lease must not lapse
     private boolean reading;
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
+    private long lastIndexAtStart;
     private long restoredTo;
     private long restorations;
     private final Restoration restoration;
@@ -85,6 +86,7 @@ final class Applier<C, R> {
     /** The loop begins. From now on {@code toLoop} is told what was applied. */
     void begin(AppliedWork toLoop) {
         results = toLoop;
+        lastIndexAtStart = node.services().log().view(node.groupId()).lastIndex();
     }
 
     /** Applies committed entries: those of the message or, if it has none, the range index..commit of the log. */
@@ -351,6 +353,8 @@ final class Applier<C, R> {
     void restore(SnapshotMetadata snapshot) {
         queue.post(() -> {
             if (!ended) {
+                long mayBeApplied = halt == null ? Math.max(state.index(), lastIndexAtStart) : state.index();
+                rewind.undoneBy(snapshot, mayBeApplied).forEach(at -> results().undid(at, at <= state.index()));
                 load(snapshot);
             }
         });
@@ -402,6 +406,9 @@ final class Applier<C, R> {
         }
         long appliedHere = search.appliedHere(state.runtime());
         if (appliedHere > 0) {
+            if (!search.hadHalted(settings.id())) {
+                results().undid(appliedHere, true);
+            }
             rewind(appliedHere, at.index());
         } else if (durable > search.searchedTo()) {
             read(search.searchedTo() + 1, durable, this::searched);

@@ -4,16 +4,12 @@ import io.reactorraft.proto.Part;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the version of the rules that all members know, by what each member says of itself. A member that cannot be
@@ -127,31 +123,6 @@ final class KnownRules {
         boolean wasAgreed = state.runtime().takesCommands()
                 || state.runtime().parts().values().stream().anyMatch(version -> version > 0);
         return leastOfOthers(Standing::getRuntimeVersion, wasAgreed ? UNDOES : 0) >= UNDOES;
-    }
-
-    /** A member that says it has gone on after the entry at this index, so that only some fail on it; null: none says so. */
-    @Nullable
-    String hasApplied(long index) {
-        return node.services().transport().status(node.groupId()).stream()
-                .filter(peer -> members.roster().members().containsKey(peer.peerId()))
-                .filter(peer -> peer.standing() != null && peer.standing().getHeldIndex() >= index)
-                .map(PeerStatus::peerId)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** Whether at most a minority of the voters is away, and may have applied what this leader cannot. */
-    boolean hearsMostVoters() {
-        Set<String> away = node.services().transport().status(node.groupId()).stream()
-                .filter(peer -> !peer.reachable() || isStillStarting(peer.standing()))
-                .map(PeerStatus::peerId)
-                .collect(Collectors.toSet());
-        Collection<String> voters = members.roster().voters();
-        return 2 * voters.stream().filter(away::contains).count() < voters.size();
-    }
-
-    private static boolean isStillStarting(@Nullable Standing standing) {
-        return standing != null && standing.getRole().isEmpty();
     }
 
     /** What the members say that can be reached. */

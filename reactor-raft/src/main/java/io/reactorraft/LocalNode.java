@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -110,10 +111,15 @@ final class LocalNode<C, R> implements RaftNode<C, R> {
 
     @Override
     public Mono<Void> skip(long index) {
+        return skip(index, Set.of());
+    }
+
+    @Override
+    public Mono<Void> skip(long index, Set<String> absentVoters) {
         if (index < 1) {
             throw new IllegalArgumentException("entries have an index of 1 and more, got " + index);
         }
-        return parts.proposer().skip(index);
+        return parts.proposer().skip(index, absentVoters);
     }
 
     @Override

@@ -34,6 +34,7 @@ final class NodeHealth {
     private final long electionTimeoutNanos;
     private final TaskWatchdog subscribers;
     private List<Alarm> alarms = List.of();
+    private @Nullable Alarm undone;
     private boolean suspected;
     private boolean slow;
     private boolean halted;
@@ -116,6 +117,9 @@ final class NodeHealth {
         if (halt != null) {
             raised.add(new Alarm(Alarm.Kind.APPLIER_HALTED, halt.message()));
         }
+        if (undone != null) {
+            raised.add(undone);
+        }
         if (slow) {
             raised.add(slowAlarm());
         }
@@ -126,6 +130,16 @@ final class NodeHealth {
                             + ": the log has a dump of it"));
         }
         return List.copyOf(raised);
+    }
+
+    /** The group has skipped this entry, which this member had applied, or may have applied before its restart. */
+    void undid(long index, boolean isCertain) {
+        String message = "the group has skipped the entry at index " + index + ", which this member "
+                + (isCertain ? "had applied" : "may have applied before its restart")
+                + ". Clients may have been told that the command succeeded, and later results and reads may rest on it."
+                + " Check what depends on the command, and then restart this member to clear the alarm";
+        LOG.error("{}: {}", node.settings().logPrefix(), message);
+        undone = new Alarm(Alarm.Kind.WRITE_UNDONE, message);
     }
 
     /** Also while the node starts, and cannot tell the rest yet. */

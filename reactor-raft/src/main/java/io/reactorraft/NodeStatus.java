@@ -222,7 +222,9 @@ final class NodeStatus implements RunLoop.Turn {
         if (then == null) {
             return Standing.getDefaultInstance();
         }
+        ApplierHalt halt = applier.halt();
         return standing.toBuilder()
+                .setHaltedIndex(halt == null ? 0 : halt.index())
                 .setFounding(members.roster().founding())
                 .addAllMembers(members.roster().members().keySet())
                 .setRunId(node.bootId())

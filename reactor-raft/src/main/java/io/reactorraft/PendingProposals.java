@@ -45,6 +45,7 @@ final class PendingProposals<R> implements RunLoop.Turn {
     private final Forwarding<R> forwarding;
     private final EntryLimit entryLimit;
     private final KnownRules rules;
+    private final SkipCheck skips;
     private boolean letsCommandsStand;
     private final FirstCommands firstCommands;
     private final EarlyCommands earlyCommands;
@@ -70,6 +71,7 @@ final class PendingProposals<R> implements RunLoop.Turn {
         this.forwarding = new Forwarding<>(node, members, applier.state().machines());
         this.entryLimit = new EntryLimit(node.settings(), node.services());
         this.rules = new KnownRules(node, members, applier.state());
+        this.skips = new SkipCheck(node, members);
         this.firstCommands = new FirstCommands(node, members, applier.state());
         this.earlyCommands = new EarlyCommands(node, applier.state(), rules);
         this.appended = applier.appended();
@@ -192,7 +194,11 @@ final class PendingProposals<R> implements RunLoop.Turn {
     private ByteString stamped(Payload proposed) {
         Payload draft = proposed;
         if (proposed.getKind() == Payload.Kind.SKIP && rules.undoes()) {
-            draft = proposed.toBuilder().setKind(Payload.Kind.UNDO).build();
+            draft = proposed.toBuilder()
+                    .setKind(Payload.Kind.UNDO)
+                    .clearHalted()
+                    .addAllHalted(skips.halted(proposed.getSkippedIndex()))
+                    .build();
         } else if (proposed.getSessionId() > 0 && letsCommandsStand) {
             draft = proposed.toBuilder().setStands(true).build();
         }
@@ -222,7 +228,7 @@ final class PendingProposals<R> implements RunLoop.Turn {
         Payload first = proposal.drafts().get(0);
         ApplierHalt halted = halt;
         if (first.getKind() == Payload.Kind.SKIP) {
-            return objectionToSkip(first.getSkippedIndex());
+            return skips.objection(first, halted, node.nanoTime() - haltedNanos);
         }
         if (halted != null) {
             return halted.refusal();
@@ -242,35 +248,12 @@ final class PendingProposals<R> implements RunLoop.Turn {
                 : null;
     }
 
-    /** An entry that others can apply is not to be skipped: they would have to undo it, and may be unable to. */
-    private @Nullable RaftException objectionToSkip(long index) {
-        String id = node.settings().id();
-        ApplierHalt halted = halt;
-        String other = rules.hasApplied(index);
-        if (halted != null && !halted.isFreedBy(index) && other == null) {
-            return new RaftException.Rejected("index " + index
-                    + " cannot be skipped while the leader has halted itself: restart or replace " + id
-                    + ", and try again. " + halted.message());
-        }
-        if (halted == null || other != null) {
-            return new RaftException.Rejected(
-                    (other == null ? "the leader " + id + " has not halted" : other + " has applied the entry")
-                            + " at index " + index
-                            + ", so it is no poison to all: restart or replace the member that halted there");
-        }
-        if (!rules.hearsMostVoters()) {
-            return budget.overloaded("most voters cannot be reached, and may have applied the entry at index " + index);
-        }
-        boolean mayHandOver = members.roster().voters().size() > 1
-                && node.nanoTime() - haltedNanos
-                        < node.config().electionTimeout().toNanos();
-        return mayHandOver
-                ? budget.overloaded("the leader " + id + " has just halted, and another one may take over")
-                : null;
-    }
-
     private @Nullable RaftException tooEarly(Payload first, String leaderId) {
-        return first.getKind() == Payload.Kind.COMMAND ? firstCommands.objection(leaderId) : null;
+        return switch (first.getKind()) {
+            case COMMAND -> firstCommands.objection(leaderId);
+            case SKIP -> skips.objectionToForwarding(first, leaderId);
+            default -> null;
+        };
     }
 
     private boolean isEarly(PendingProposal<R> proposal, String leaderId) {

@@ -5,6 +5,8 @@ import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.SharedSettings;
 import io.reactorraft.spi.Metric;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.util.context.ContextView;
@@ -62,10 +64,11 @@ final class Proposer<C, R> {
     }
 
     /** Has the group pass over the entry at which its appliers halted. */
-    Mono<Void> skip(long index) {
+    Mono<Void> skip(long index, Set<String> absentVoters) {
         return entry(Payload.newBuilder()
                         .setKind(Payload.Kind.SKIP)
                         .setSkippedIndex(index)
+                        .addAllAbsent(new TreeSet<>(absentVoters))
                         .build())
                 .then();
     }

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -166,9 +167,22 @@ public interface RaftNode<C, R> {
      * {@link #session} is told so.
      *
      * <p>Errors: {@link RaftException.Rejected} if the leader has not halted there, or another member is known to have
-     * applied the entry. Then the member that halted has to be restarted or replaced. Otherwise as {@link #propose}.
+     * applied the entry. Then the member that halted has to be restarted or replaced. The same error if a voter cannot be
+     * reached: see {@link #skip(long, Set)}. Otherwise as {@link #propose}.
      */
     Mono<Void> skip(long index);
+
+    /**
+     * As {@link #skip(long)}, without waiting for these voters. They may have applied the entry, and acknowledged it and later
+     * commands. Such a member undoes the entry when it returns, and raises {@link Alarm.Kind#WRITE_UNDONE}.
+     *
+     * @param absentVoters ids of members
+     */
+    default Mono<Void> skip(long index, Set<String> absentVoters) {
+        return absentVoters.isEmpty()
+                ? skip(index)
+                : Mono.error(new RaftException.Rejected("this implementation of RaftNode cannot skip without a voter"));
+    }
 
     /** Whether the group has lease reads, as of the entries that this node has applied; see {@link #setLeaseReads}. */
     boolean hasLeaseReads();

@@ -1,6 +1,7 @@
 package io.reactorraft;
 
 import io.reactorraft.proto.SnapshotMetadata;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -96,6 +97,13 @@ final class Rewind {
                             }
                         }),
                         node.lifecycle()::fail);
+    }
+
+    /** Entries up to {@code upTo} that a leader's snapshot passes over, and that this replica has not passed over. */
+    List<Long> undoneBy(SnapshotMetadata snapshot, long upTo) {
+        return snapshot.getGroup().getPassedOverList().stream()
+                .filter(index -> index <= upTo && index > state.runtime().skippedIndex() && !isWithout(index))
+                .toList();
     }
 
     /** A snapshot that replaces the whole state is on its way: nothing is to be applied again. */

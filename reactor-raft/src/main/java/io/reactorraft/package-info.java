@@ -65,6 +65,7 @@
  *   EntryApplication       applies one entry
  *   ApplierJob             entries that it was given
  *   ApplierHalt            where the applier halted, and why
+ *   SkipCheck              whether the group may skip an entry
  *   SkipSearch             searches the log for the entry that frees it
  *   Rewind                 where the state begins anew without an entry
  *   AppliedWork            what follows once entries are applied

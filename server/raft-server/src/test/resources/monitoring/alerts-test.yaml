@@ -55,6 +55,8 @@ tests:
         values: 1x90
       - series: 'raft_alarm{job="raft",instance="a",group="default",kind="lost-entries"}'
         values: 1x90
+      - series: 'raft_alarm{job="raft",instance="a",group="default",kind="write-undone"}'
+        values: 1x90
       - series: 'raft_alarm{job="raft",instance="a",group="default",kind="time-ahead"}'
         values: 1x90
       - series: 'raft_kv_bytes{job="raft",instance="a",group="default"}'
@@ -105,6 +107,7 @@ tests:
           - {labels: '{alertname="RaftNotFounded"}', value: 1}
           - {labels: '{alertname="RaftClonedDisk"}', value: 1}
           - {labels: '{alertname="RaftLostEntries"}', value: 1}
+          - {labels: '{alertname="RaftWriteUndone"}', value: 1}
           - {labels: '{alertname="RaftTimeAhead"}', value: 1}
           - {labels: '{alertname="RaftStoreNearlyFull"}', value: 1}
           - {labels: '{alertname="RaftIdempotencyKeysNearlyFull"}', value: 1}

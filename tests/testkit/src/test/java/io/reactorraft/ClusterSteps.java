@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** What many tests do to a {@link VirtualCluster}, or ask of it. */
 final class ClusterSteps {
@@ -71,7 +72,7 @@ final class ClusterSteps {
     }
 
     /** Asks all nodes to skip each entry at which one has halted, as an operator does who reads their alarms. */
-    static void skipWhereHalted(VirtualCluster cluster) {
+    static void skipWhereHalted(VirtualCluster cluster, String... absentVoters) {
         List<RaftNode<String, Long>> all =
                 cluster.nodes.keySet().stream().sorted().map(cluster::node).toList();
         all.stream()
@@ -79,7 +80,7 @@ final class ClusterSteps {
                 .filter(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED)
                 .mapToLong(ClusterSteps::haltedAt)
                 .distinct()
-                .forEach(index -> all.forEach(node -> Told.of(node.skip(index))));
+                .forEach(index -> all.forEach(node -> Told.of(node.skip(index, Set.of(absentVoters)))));
     }
 
     /** The index that the alarm of a halted node names. */

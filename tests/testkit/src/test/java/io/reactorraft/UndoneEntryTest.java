@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -118,14 +119,15 @@ class UndoneEntryTest {
                 .isInstanceOf(RaftException.Rejected.class);
         cluster.network.isolate("n3");
         cluster.pass(Duration.ofSeconds(10));
-        Told<Void> skipped = Told.of(cluster.node("n1").skip(index));
+        Told<Void> skipped = Told.of(cluster.node("n1").skip(index, Set.of("n3")));
         cluster.pass(Duration.ofSeconds(3));
         assertThat(skipped.done() && !skipped.failed()).isTrue();
         assertThat(cluster.applied("n3")).hasSize(2);
         cluster.network.heal();
         cluster.pass(Duration.ofSeconds(10));
         propose("after");
-        assertThatAllApplied(List.of("before", "after"));
+        cluster.pass(SECOND);
+        ALL.forEach(id -> assertThat(cluster.applied(id)).as(id).containsExactly("before", "after"));
     }
 
     @Test
@@ -176,7 +178,7 @@ class UndoneEntryTest {
                 default -> Told.of(torn.node(id).propose("w" + step));
             }
             torn.pass(Duration.ofMillis(random.nextInt(400)));
-            skipWhereHalted(torn);
+            skipWhereHalted(torn, "n1", "n2", "n3");
         }
         torn.network.heal();
         for (int i = 0; i < 10 || (i < 100 && haveAllHalted(torn)); i++) {
@@ -187,7 +189,7 @@ class UndoneEntryTest {
             }
         }
         List<List<String>> applied = ALL.stream()
-                .filter(id -> torn.node(id).status().alarms().isEmpty())
+                .filter(id -> !hasHalted(torn, id))
                 .map(torn::applied)
                 .toList();
         assertThat(applied).as("seed %d: those that have not halted", seed).isNotEmpty();
@@ -209,7 +211,7 @@ class UndoneEntryTest {
     }
 
     static LongStream manySeeds() {
-        return LongStream.rangeClosed(1_150, 1_300);
+        return LongStream.rangeClosed(1_150, 1_150 + 150L * Integer.getInteger("campaign.percent", 100) / 100);
     }
 
     /** Nobody may be told to skip the entry by which the others have undone one: this member would go on with what they took back. */
@@ -222,7 +224,7 @@ class UndoneEntryTest {
         cluster.network.isolate("n3");
         cluster.pass(Duration.ofSeconds(10));
         for (int i = 0; i < 10; i++) {
-            skipWhereHalted(cluster);
+            skipWhereHalted(cluster, "n3");
             cluster.pass(SECOND);
         }
         cluster.network.heal();
@@ -242,7 +244,11 @@ class UndoneEntryTest {
     }
 
     private static boolean haveAllHalted(VirtualCluster cluster) {
-        return ALL.stream().noneMatch(id -> cluster.node(id).status().alarms().isEmpty());
+        return ALL.stream().allMatch(id -> hasHalted(cluster, id));
+    }
+
+    private static boolean hasHalted(VirtualCluster cluster, String id) {
+        return cluster.node(id).status().alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
     }
 
     /** So says the refusal to skip an entry, if the leader has halted at another one. */
@@ -251,7 +257,7 @@ class UndoneEntryTest {
                 .flatMap(id ->
                         Stream.ofNullable(cluster.node(id).status().leadership().leaderId()))
                 .findFirst()
-                .filter(id -> !cluster.node(id).status().alarms().isEmpty())
+                .filter(id -> hasHalted(cluster, id))
                 .ifPresent(id -> {
                     cluster.kill(id);
                     cluster.start(id);

@@ -7,6 +7,7 @@ import io.reactorraft.Membership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.SnapshotMeta;
+import java.util.Set;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -78,6 +79,11 @@ abstract class WrappedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Void> skip(long index) {
         return node.skip(index);
+    }
+
+    @Override
+    public Mono<Void> skip(long index, Set<String> absentVoters) {
+        return node.skip(index, absentVoters);
     }
 
     @Override

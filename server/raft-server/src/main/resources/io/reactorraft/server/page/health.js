@@ -14,6 +14,7 @@ const ADVICE = {
   'cloned-disk': ['Two processes run as one member', 'Stop the one that came later.'],
   'lost-entries': ['A member lost entries with the power', 'The others send them again. If most members lost power, compare the data with a backup.'],
   'time-ahead': ["The cluster's clock is ahead", 'Set the clocks of all machines right, with NTP for instance.'],
+  'write-undone': ['A write that may have been acknowledged was undone', 'Check what depends on the skipped command. Then restart the member.'],
   divergence: ['A replica differs from the others', 'If one member is named, keep a copy of its directory and replace it. If several are, replace none yet.'],
 };
 

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,14 +124,14 @@ final class RaftEndpoint {
             case "leader" -> answer(() -> node.transferLeadership(member).map(RaftEndpoint::led));
             case "replace" -> answer(() -> node.membership().replace(member).map(RaftEndpoint::changed));
             case "remove" -> answer(() -> node.membership().remove(member).map(RaftEndpoint::changed));
-            case "skip" -> answer(() -> skip(member));
+            case "skip" -> answer(() -> skip(member, Set.of()));
             default -> unknown(action);
         };
     }
 
     /**
      * {@code POST /actuator/raft/add/n4/host4:7001} lets a removed member come back with an empty directory. Before that, the group
-     * refuses its id.
+     * refuses its id. {@code POST /actuator/raft/skip/4711/n1,n2} skips an entry while these voters are absent.
      */
     @WriteOperation
     WebEndpointResponse<Map<String, Object>> act(
@@ -137,18 +140,28 @@ final class RaftEndpoint {
             @Selector String address,
             @org.springframework.lang.Nullable @Nullable String reason) {
         log(reason, action, member, address);
-        return action.equals("add")
-                ? answer(() ->
-                        node.membership().add(Member.voter(member, address)).map(RaftEndpoint::changed))
-                : unknown(action);
+        return switch (action) {
+            case "add" ->
+                answer(() ->
+                        node.membership().add(Member.voter(member, address)).map(RaftEndpoint::changed));
+            case "skip" -> answer(() -> skip(member, ids(address)));
+            default -> unknown(action);
+        };
     }
 
-    private Mono<Map<String, Object>> skip(String index) {
+    private static Set<String> ids(String separatedByCommas) {
+        return Stream.of(separatedByCommas.split(",", -1))
+                .map(String::strip)
+                .filter(id -> !id.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    private Mono<Map<String, Object>> skip(String index, Set<String> absentVoters) {
         if (!index.matches("[0-9]{1,18}")) {
             throw new IllegalArgumentException(
                     "'" + index + "' is no index of an entry: the alarm of a halted member names it");
         }
-        return node.skip(Long.parseLong(index)).thenReturn(Map.of("skipped", Long.parseLong(index)));
+        return node.skip(Long.parseLong(index), absentVoters).thenReturn(Map.of("skipped", Long.parseLong(index)));
     }
 
     private static Map<String, Object> changed(List<Member> members) {
@@ -163,8 +176,8 @@ final class RaftEndpoint {
         return refusal(
                 WebEndpointResponse.STATUS_NOT_FOUND,
                 "'" + action
-                        + "' is no action: post to snapshot, leader/{id}, replace/{id}, remove/{id}, skip/{index} or"
-                        + " add/{id}/{host:port}");
+                        + "' is no action: post to snapshot, leader/{id}, replace/{id}, remove/{id}, skip/{index},"
+                        + " skip/{index}/{absent voters} or add/{id}/{host:port}");
     }
 
     private static WebEndpointResponse<Map<String, Object>> answer(Supplier<Mono<Map<String, Object>>> request) {

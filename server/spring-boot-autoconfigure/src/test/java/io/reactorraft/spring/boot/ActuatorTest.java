@@ -97,6 +97,10 @@ class ActuatorTest {
                     assertThat(endpoint.act("remove", "n1", null).getStatus()).isEqualTo(422);
                     assertThat(endpoint.act("skip", "1", null).getBody().toString())
                             .contains("not halted");
+                    assertThat(endpoint.act("skip", "1", "n2, n3", null)
+                                    .getBody()
+                                    .toString())
+                            .contains("not halted");
                     assertThat(endpoint.act("skip", "first", null).getStatus()).isEqualTo(422);
                     assertThat(endpoint.act("nonsense", null).getStatus()).isEqualTo(404);
                     assertThat(endpoint.act("nonsense", "n1", null).getStatus()).isEqualTo(404);

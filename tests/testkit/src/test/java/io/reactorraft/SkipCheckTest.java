@@ -1,0 +1,170 @@
+package io.reactorraft;
+
+import static io.reactorraft.VirtualCluster.Journal.HALF;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.proto.Standing;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+
+/** A skip never takes an acknowledged write away in silence, and never halts the group for good. */
+class SkipCheckTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration ELECTIONS = Duration.ofSeconds(10);
+    private static final List<String> ALL = List.of("n1", "n2", "n3");
+
+    private final VirtualCluster cluster = new VirtualCluster(452, 3)
+            .config(RaftConfig.defaults().withKeepEntries(1).withSnapshotPause(Duration.ofMillis(100)));
+
+    SkipCheckTest() {
+        cluster.network.askPeers();
+        cluster.started();
+        Told.of(cluster.node("n1").transferLeadership("n1"));
+        cluster.pass(SECOND.multipliedBy(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVoterThatIsAwayMustBeNamedAndKeepsAnAlarmIfItHadAppliedTheEntry(boolean isKilled) {
+        long index = acknowledgedByN1Alone();
+        if (isKilled) {
+            cluster.kill("n1");
+        } else {
+            cluster.network.isolate("n1");
+        }
+        cluster.pass(ELECTIONS);
+        assertThat(skip("n2", index).error())
+                .isInstanceOf(RaftException.Rejected.class)
+                .hasMessageContaining("acknowledged the entry at index " + index + ": n1.");
+        assertThat(skip("n2", index, "n3").error()).hasMessageContaining(": n1.");
+        assertThat(skip("n2", index, "n1", "n9").error()).hasMessageContaining("'n9' is named as absent");
+        assertSkipped(skip("n2", index, "n1"));
+
+        if (isKilled) {
+            cluster.start("n1");
+        }
+        cluster.network.heal();
+        cluster.pass(Duration.ofMinutes(2));
+        assertThatN1AloneTellsOf(index);
+    }
+
+    @Test
+    void theAlarmAlsoComesIfALeadersSnapshotUndoesTheEntry() {
+        long index = acknowledgedByN1Alone();
+        cluster.network.isolate("n1");
+        cluster.pass(ELECTIONS);
+        assertSkipped(skip("n2", index, "n1"));
+        for (int i = 0; i < 3; i++) {
+            Told.of(cluster.node("n2").propose("no")).after(cluster);
+            List.of("n2", "n3").forEach(id -> Told.of(cluster.node(id).snapshot()));
+            cluster.pass(SECOND);
+        }
+        assertThat(cluster.node("n2").status().firstIndex()).isGreaterThan(index + 3);
+        cluster.network.heal();
+        cluster.pass(ELECTIONS);
+        assertThatN1AloneTellsOf(index);
+    }
+
+    @Test
+    void aNamedVoterThatHadHaltedAndAMemberThatJoinsLaterRaiseNoAlarm() {
+        long index = haltAt(HALF + " for n1 n2 n3");
+        cluster.network.isolate("n1");
+        cluster.pass(ELECTIONS);
+        List.of("n2", "n3").forEach(id -> cluster.snapshots(id).savesAfter(Mono.never())); // n4 replays the log
+        assertSkipped(skip("n2", index, "n1"));
+        cluster.network.heal();
+        cluster.pass(ELECTIONS);
+        Told.of(cluster.node("n2").membership().add(Member.learner("n4", "host4:7000")));
+        cluster.join("n4", "host2:7000");
+        cluster.pass(ELECTIONS);
+        for (String id : List.of("n1", "n4")) {
+            assertThat(cluster.node(id).status().alarms()).as(id).isEmpty();
+            assertThat(cluster.applied(id)).as(id).containsExactly("before");
+        }
+    }
+
+    @Test
+    void aVoterThatHasNotReachedTheEntryIsWaitedFor() {
+        long index = haltAt(HALF);
+        String lagging = ClusterSteps.others(cluster, haltedLeader()).get(0);
+        cluster.network.says(lagging, following().setHaltedIndex(0).build());
+        assertThat(skip(haltedLeader(), index).error())
+                .isInstanceOf(RaftException.Overloaded.class)
+                .hasMessageContaining("have not said that they halted at index " + index + ": " + lagging);
+        cluster.network.says(lagging, following().setHaltedIndex(index + 1).build());
+        assertThat(skip(haltedLeader(), index, lagging).error())
+                .hasMessageContaining(lagging + " has applied the entry");
+    }
+
+    @Test
+    void aFollowerChecksInPlaceOfALeaderOfAnEarlierRelease() {
+        long index = haltAt(HALF);
+        String leader = haltedLeader();
+        String follower = ClusterSteps.others(cluster, haltedLeader()).get(0);
+        String away = ClusterSteps.third(cluster, leader, follower);
+        cluster.network.says(leader, following().setRole(Role.LEADER.name()).build());
+        cluster.kill(away);
+        Told<Void> refused = Told.of(cluster.node(follower).skip(index));
+        cluster.pass(Duration.ZERO); // too short for an answer of the leader
+        assertThat(refused.error()).hasMessageContaining("cannot be reached").hasMessageContaining(away);
+    }
+
+    private String haltedLeader() {
+        return ALL.stream()
+                .flatMap(id ->
+                        Stream.ofNullable(cluster.node(id).status().leadership().leaderId()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Standing.Builder following() {
+        return Standing.newBuilder().setRole(Role.FOLLOWER.name()).setRuntimeVersion(KnownRules.LATEST);
+    }
+
+    private long acknowledgedByN1Alone() {
+        Told.of(cluster.node("n1").propose("before")).after(cluster).value();
+        long index = Told.of(cluster.node("n1").propose(HALF + " for n2 n3"))
+                .after(cluster)
+                .value()
+                .index();
+        cluster.pass(SECOND);
+        return index;
+    }
+
+    private long haltAt(String poison) {
+        long before = Told.of(cluster.node("n1").propose("before"))
+                .after(cluster)
+                .value()
+                .index();
+        Told.of(cluster.node("n1").propose(poison));
+        cluster.pass(ELECTIONS);
+        return before + 1;
+    }
+
+    private Told<Void> skip(String id, long index, String... absent) {
+        Told<Void> told = Told.of(cluster.node(id).skip(index, Set.of(absent)));
+        cluster.pass(SECOND.multipliedBy(3));
+        return told;
+    }
+
+    private static void assertSkipped(Told<Void> skip) {
+        assertThat(skip.failed() ? skip.error().toString() : "").isEmpty();
+        assertThat(skip.done()).isTrue();
+    }
+
+    private void assertThatN1AloneTellsOf(long index) {
+        ALL.forEach(id -> assertThat(cluster.applied(id)).as(id).containsExactly("before"));
+        assertThat(cluster.node("n1").status().alarms()).singleElement().satisfies(alarm -> {
+            assertThat(alarm.kind()).isEqualTo(Alarm.Kind.WRITE_UNDONE);
+            assertThat(alarm.message()).contains("index " + index + ", which this member had applied");
+        });
+        assertThat(cluster.node("n2").status().alarms()).isEmpty();
+        assertThat(cluster.node("n3").status().alarms()).isEmpty();
+    }
+}
