@@ -27,7 +27,8 @@ final class GroupLockRegistry implements LockRegistry {
 
     @Override
     public Lock obtain(Object key) {
-        return coordination.get().lock(PREFIX + shortened(key.toString())).blocking();
+        return DistributedLocks.of(
+                coordination.get().lock(PREFIX + shortened(key.toString())).blocking());
     }
 
     /** Two long keys may share a lock. Then they wait for each other, and nothing else happens. */
