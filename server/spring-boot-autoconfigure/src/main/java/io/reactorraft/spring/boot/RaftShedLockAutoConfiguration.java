@@ -3,12 +3,12 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.coordination.Coordination;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 
 /** Lets ShedLock keep its locks in the group, if the application has no other place for them. */
 @AutoConfiguration(after = RaftCoordinationAutoConfiguration.class)
@@ -17,8 +17,8 @@ import org.springframework.context.annotation.Bean;
 public class RaftShedLockAutoConfiguration {
 
     @Bean
-    @ConditionalOnMissingBean(LockProvider.class)
-    ExtensibleLockProvider raftLockProvider(ObjectProvider<Coordination> coordination) {
-        return new MapLockProvider(coordination::getObject);
+    @Conditional(OnlyPrimaryLockProviders.class)
+    ExtensibleLockProvider raftLockProvider(ConfigurableApplicationContext context) {
+        return new RaftLockProvider(context);
     }
 }
