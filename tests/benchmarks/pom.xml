@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-coordination</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
     </dependency>
     <dependency>
