@@ -130,11 +130,13 @@ final class RaftLog {
         if (index <= 0 || index > lastIndex()) {
             return false;
         }
-        if (isForgotten(index)) {
-            return term > term(firstIndex() - 1); // terms never fall along a log
+        long known = knownTerm(index); // asked once: another thread may compact the log between two calls
+        if (known == LogView.UNKNOWN_TERM) {
+            long base = term(firstIndex() - 1);
+            return base != LogView.UNKNOWN_TERM && term > base; // terms never fall along a log
         }
         TermStart start = starts.at(index);
-        return knownTerm(index) != term || (start != null && TermStarts.areOfTwoLeaders(start, term, mark));
+        return known != term || (start != null && TermStarts.areOfTwoLeaders(start, term, mark));
     }
 
     /** Whether the entry was compacted without a trace of its term, long ago or by a member up to commit {@code df2b4c16}. */

@@ -10,12 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /** A log whose disk is memory. What was written survives the node; what {@link #evictUpTo} names must be read. */
 final class MemoryLog implements LogView {
+    private Runnable beforeAnswer = () -> {};
 
     private final List<Entry> entries = new ArrayList<>();
     private SnapshotMetadata base = SnapshotMetadata.getDefaultInstance();
     private @Nullable SnapshotMetadata offered;
     private HardState hardState = HardState.getDefaultInstance();
     private long evicted;
+
+    /** Runs before each answer of {@link #firstIndex} and {@link #term}, as the log's own thread may. */
+    void beforeAnswers(Runnable task) {
+        beforeAnswer = task;
+    }
 
     HardState hardState() {
         return hardState;
@@ -94,6 +100,7 @@ final class MemoryLog implements LogView {
 
     @Override
     public long firstIndex() {
+        beforeAnswer.run();
         return base.getIndex() + 1;
     }
 
@@ -104,10 +111,11 @@ final class MemoryLog implements LogView {
 
     @Override
     public long term(long index) {
+        beforeAnswer.run();
         if (index == base.getIndex()) {
             return base.getTerm();
         }
-        return index < firstIndex() || index > lastIndex()
+        return index <= base.getIndex() || index > lastIndex()
                 ? UNKNOWN_TERM
                 : entries.get(position(index)).getTerm();
     }

@@ -10,11 +10,13 @@ import io.reactorraft.proto.EntryType;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftLogTest {
 
@@ -43,6 +45,24 @@ class RaftLogTest {
 
     private static List<Entry> toApply(RaftLog log, boolean allowUnstable) {
         return Objects.requireNonNull(log.committedToApply(allowUnstable), "not in memory");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 4})
+    void aCompactionAtAnyMomentIsNoProofOfAnotherEntry(long index) {
+        for (int moment = 0; moment < 12; moment++) {
+            MemoryLog compacted = new MemoryLog();
+            compacted.append(entries(1, 2, 2, 2, 2, 2, 2, 2));
+            compacted.compact(2, ConfState.getDefaultInstance());
+            RaftLog log = new RaftLog(compacted, new Applying(CoreConfig.NO_LIMIT, 7), 7, TEN_EACH);
+            AtomicInteger answersLeft = new AtomicInteger(moment);
+            compacted.beforeAnswers(() -> {
+                if (answersLeft.getAndDecrement() == 0) {
+                    compacted.compact(6, ConfState.getDefaultInstance());
+                }
+            });
+            assertThat(log.differs(index, 2, 0)).as("after %d answers", moment).isFalse();
+        }
     }
 
     @Test
