@@ -91,11 +91,11 @@ final class NodeState {
     }
 
     /**
-     * Whether this node has committed what its group lacks. It is known until a leader turns out to share the history, whoever leads
-     * meanwhile. A node that was elected itself has the history of those who voted.
+     * Whether this node has committed what its group lacks. It is known until a leader turns out to share the history, or this node
+     * is elected.
      */
     boolean isKeptApart() {
-        return doubtsLeaders && !isLeader();
+        return doubtsLeaders;
     }
 
     boolean hasLeader() {
@@ -108,6 +108,7 @@ final class NodeState {
 
     void role(RaftRole newRole) {
         role = newRole;
+        doubtsLeaders &= !isLeader(); // a node that was elected has the history of those who voted
     }
 
     boolean isLeader() {

@@ -58,6 +58,25 @@ class OtherHistoriesTest {
         }
     }
 
+    @Test
+    void aNodeThatWasElectedItselfIsNotKeptApartAfterwards() {
+        TestNode node = follower();
+        node.raw().step(append("n2", "n1", 3, after(3, 3), 3));
+        node.settle();
+        assertThat(node.raw().isKeptApart()).isTrue();
+        node.raw().campaign();
+        node.settle();
+        for (MessageType vote : List.of(MessageType.MSG_PRE_VOTE_RESPONSE, MessageType.MSG_VOTE_RESPONSE)) {
+            node.raw().step(message(vote, "n3", "n1", 4).build());
+            node.settle();
+        }
+        assertThat(node.raw().role()).isEqualTo(RaftRole.LEADER);
+
+        node.raw().step(heartbeat("n3", "n1", 5, 0));
+        assertThat(node.raw().isKeptApart()).isFalse();
+        assertThat(node.raw().leaderId()).isEqualTo("n3");
+    }
+
     /** A leader answers with an entry of its own term. */
     @Test
     void aReadIsNotAnsweredFromAnotherHistory() {
