@@ -1,7 +1,9 @@
 package io.reactorraft;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.GroupSettings;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.SharedSettings;
 import java.time.Duration;
@@ -13,7 +15,7 @@ import java.time.Duration;
  * <p>A follower's promise must survive a restart. So a node makes none before its own disk knows that the decision is committed.
  * After a start it stands by a promise of an election timeout, until it has read back all that it knew to be committed and found no such
  * decision. The commit index is written without a sync, and a machine that lost power may be back sooner than a lease ends. So the entries
- * after that index must not change a setting either.
+ * after that index must not switch leases on either.
  *
  * <p><b>Threads.</b> Loop only.
  */
@@ -46,13 +48,22 @@ final class LeaseKeeping {
                     .log()
                     .read(node.groupId(), committedAtStart + 1, last + 1, MAX_TAIL_BYTES)
                     .filter(tail -> tail.size() == last - committedAtStart
-                            && tail.stream().noneMatch(LeaseKeeping::isSetting))
+                            && tail.stream().noneMatch(LeaseKeeping::mayAllowLeases))
                     .subscribe(tail -> node.loop().post(this::forgotNothing), unread -> {});
         }
     }
 
-    private static boolean isSetting(Entry entry) {
-        return EntryApplication.payloadOf(entry).getKind() == Payload.Kind.SETTING;
+    /** Most settings have nothing to do with leases: every leader's first entry is an empty one. */
+    private static boolean mayAllowLeases(Entry entry) {
+        Payload payload = EntryApplication.payloadOf(entry);
+        try {
+            return payload.getKind() == Payload.Kind.SETTING
+                    && SharedSettings.AT_FIRST
+                            .changedBy(GroupSettings.parseFrom(payload.getBody()))
+                            .leaseReads();
+        } catch (InvalidProtocolBufferException garbled) {
+            return true;
+        }
     }
 
     private void forgotNothing(RawNode core) {

@@ -251,6 +251,23 @@ class LeaseReadTest {
         assertThat(cluster.node("n1").status().leadership().leading()).isEqualTo(!decided);
     }
 
+    @Test
+    void aLeadersFirstEntryAfterTheCommitIndexIsNoDecisionForLeases() {
+        VirtualCluster cluster = new VirtualCluster(140, 1).started();
+        cluster.pass(SECOND);
+        long commit = cluster.log("n1").hardState("default").getCommit();
+        cluster.kill("n1");
+        cluster.start("n1");
+        cluster.pass(SECOND.multipliedBy(3));
+        cluster.kill("n1");
+        HardState state = cluster.log("n1").hardState("default");
+        assertThat(cluster.log("n1").lastIndex()).isGreaterThan(commit);
+        cluster.log("n1").pretend(state.toBuilder().setCommit(commit).build());
+        cluster.start("n1");
+        cluster.pass(Duration.ofMillis(100));
+        assertThat(cluster.node("n1").status().leadership().leading()).isTrue();
+    }
+
     private static boolean answersWhenCutOff(VirtualCluster cluster) {
         String leader = cluster.leader();
         cluster.network.isolate(leader);
