@@ -47,6 +47,12 @@ final class ElectionOnly implements StateMachine<Void, Void> {
         return snapshot.then();
     }
 
+    /** Stands for no state machine, as in a snapshot's {@code state_version}. */
+    @Override
+    public int version() {
+        return 0;
+    }
+
     @Override
     public boolean isFirstStateMachine() {
         return true;

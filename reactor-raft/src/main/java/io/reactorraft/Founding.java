@@ -35,7 +35,7 @@ final class Founding {
     /**
      * Writes nothing yet.
      *
-     * @param stateVersion the latest that the state machine knows which wrote the state
+     * @param stateVersion the latest that the state machine knows which wrote the state; 0: the node has none
      * @param parts what parts begin with, by name
      */
     Founding(NodeSettings settings, int stateVersion, Map<String, Flux<ByteBuffer>> parts) {
@@ -56,9 +56,23 @@ final class Founding {
                 opened -> opened.open(settings.dataDir(), settings.clusterId(), settings.id())
                         .flatMap(owner -> refuseUnlessEmpty(opened)
                                 .then(Mono.defer(() -> snapshots.open(settings.dataDir(), owner, opened))))
-                        .then(Mono.defer(() -> snapshots.save(first(), content(state))))
+                        .then(Mono.defer(() -> save(snapshots, state)))
                         .flatMap(saved -> mark(opened, snapshots, saved)),
                 opened -> close);
+    }
+
+    /** A tool without a state machine may still write the state of a program that has one. */
+    private Mono<SnapshotMetadata> save(SnapshotStore snapshots, Flux<ByteBuffer> state) {
+        if (stateVersion > 0) {
+            return snapshots.save(first(stateVersion), content(state));
+        }
+        return state.skipWhile(buffer -> !buffer.hasRemaining())
+                .map(ReplicatedState::copy)
+                .switchOnFirst(
+                        (begin, all) ->
+                                snapshots.save(first(begin.hasValue() ? RuntimeState.FIRST_RULES : 0), content(all)),
+                        false)
+                .single();
     }
 
     private Flux<ByteBuffer> content(Flux<ByteBuffer> state) {
@@ -81,11 +95,15 @@ final class Founding {
     }
 
     /** What stands in for the first entry: its members, and nothing else that a group keeps beside its state. */
-    private SnapshotMetadata first() {
+    private SnapshotMetadata first(int version) {
         Roster roster = Roster.EMPTY.after(Genesis.entry(settings.members()));
         RuntimeState runtime = new RuntimeState();
         runtime.foundWith(parts.keySet());
-        GroupState.Builder group = runtime.capture().setTakesCommands(true).setStateVersion(stateVersion);
+        GroupState.Builder group =
+                runtime.capture().setTakesCommands(version > 0).setStateVersion(version);
+        if (version == 0) {
+            group.setHadCommands(false); // a later state machine begins with its first state
+        }
         roster.into(group);
         return SnapshotMetadata.newBuilder()
                 .setGroupId(groupId)

@@ -72,7 +72,7 @@ class SnapshotWithoutStateTest {
 
     @Test
     void aGroupThatWasFoundedWithEmptyStatesAppliesNothingTwice() {
-        found(RaftNode.builder("n1", new Counter()), Flux.empty());
+        found(RaftNode.builder("n1", new Counter()), Flux.empty(), Flux.empty());
         Counter counter = new Counter();
         Visitors visitors = new Visitors();
         RaftNode<Long, Long> node = start(counter, Map.of("visitors", visitors));
@@ -82,14 +82,39 @@ class SnapshotWithoutStateTest {
         assertThat(List.of(counter.value, visitors.value)).containsExactly(10L, 7L);
     }
 
-    private void found(RaftNodeBuilder<?, ?> builder, Flux<ByteBuffer> visitors) {
+    @Test
+    void aGroupWithPartsAloneIsFoundedWithTheirStateAndGetsAStateMachineLater() {
+        found(RaftNode.builder("n1"), Flux.empty(), Flux.just(Codec.int64().encode(42L)));
+        Visitors visitors = new Visitors();
+        RaftNode<Void, Void> before = start(new ElectionOnly(), Map.of("visitors", visitors));
+        Told.of(before.part(Visitors.class).propose(1L)).after(cluster).value();
+        assertThat(visitors.value).isEqualTo(43);
+        stop(before);
+
+        Counter counter = new Counter();
+        visitors = new Visitors();
+        RaftNode<Long, Long> node = start(counter, Map.of("visitors", visitors));
+        Told.of(node.propose(10L)).after(cluster).value();
+        skipPoison(node);
+        assertThat(List.of(counter.value, visitors.value)).containsExactly(10L, 43L);
+    }
+
+    @Test
+    void aToolWithoutAStateMachineFoundsAGroupWithAState() {
+        found(RaftNode.builder("n1"), Flux.just(Codec.int64().encode(5L)), Flux.empty());
+        Counter counter = new Counter();
+        start(counter, Map.of("visitors", new Visitors()));
+        assertThat(counter.value).isEqualTo(5);
+    }
+
+    private void found(RaftNodeBuilder<?, ?> builder, Flux<ByteBuffer> own, Flux<ByteBuffer> visitors) {
         Told<Void> founded = Told.of(builder.part("visitors", new Visitors())
                         .clusterId("simulated")
                         .members(List.of(cluster.member("n1")))
                         .dataDir(Path.of("simulated", "n1"))
                         .logStore(cluster.log("n1"))
                         .snapshotStore(cluster.snapshots("n1"))
-                        .found(Flux.empty(), Map.of("visitors", visitors)))
+                        .found(own, Map.of("visitors", visitors)))
                 .after(cluster);
         assertThat(founded.done() && !founded.failed()).isTrue();
     }
