@@ -93,12 +93,12 @@ final class SegmentWriter implements AutoCloseable {
         this.cycle = firstCycle;
         disk.prepare(SegmentName.prepared(path(firstCycle)), config.segmentBytes());
         this.supply = new SegmentSupply(this::path, firstCycle, config.segmentBytes(), disk, handles, wiring.reader());
-        this.queue = queue(directory, config.segmentBytes())
+        SingleChronicleQueueBuilder builder = queue(directory, config.segmentBytes())
                 .indexSpacing(INDEX_SPACING)
                 .indexCount(INDEX_COUNT)
-                .timeProvider(() -> this.cycle * SegmentName.CYCLE_MILLIS)
-                .build();
-        this.appender = queue.createAppender();
+                .timeProvider(() -> this.cycle * SegmentName.CYCLE_MILLIS);
+        this.queue = Mappings.of(directory.resolve(LogDirectory.CHRONICLES_OWN), builder::build);
+        this.appender = Mappings.of(path(firstCycle), queue::createAppender);
         OwnFiles.restrict(directory.resolve(LogDirectory.CHRONICLES_OWN));
     }
 
@@ -183,7 +183,8 @@ final class SegmentWriter implements AutoCloseable {
         int length = document.remaining();
         boolean whole = false;
         long at;
-        DocumentContext context = appender.writingDocument();
+        DocumentContext context =
+                file == null ? Mappings.of(path(cycle), appender::writingDocument) : appender.writingDocument();
         try {
             MappedBytes bytes = (MappedBytes) context.wire().bytes();
             at = bytes.writePosition();
@@ -240,7 +241,7 @@ final class SegmentWriter implements AutoCloseable {
 
     private FileChannel begin(MappedBytes bytes) throws IOException {
         FileChannel opened = bytes.mappedFile().raf().getChannel();
-        mapped = opened.map(FileChannel.MapMode.READ_WRITE, 0, config.segmentBytes());
+        mapped = Mappings.of(path(cycle), () -> opened.map(FileChannel.MapMode.READ_WRITE, 0, config.segmentBytes()));
         file = opened;
         pagesOfQueue = bytes;
         return opened;

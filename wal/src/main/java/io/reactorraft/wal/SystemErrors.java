@@ -19,6 +19,7 @@ final class SystemErrors {
             Map.entry(NO_QUOTA, "make room, or raise the quota"),
             Map.entry("Too many open files in system", "the machine has no file handles left: raise fs.file-max"),
             Map.entry("Too many open files", "the process has no file handles left: raise its limit (ulimit -n)"),
+            Map.entry("File too large", "raise the limit on the size of files (ulimit -f)"),
             Map.entry("Read-only file system", "mount it for writing"));
 
     private SystemErrors() {}

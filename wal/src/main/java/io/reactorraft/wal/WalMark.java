@@ -47,7 +47,8 @@ final class WalMark implements AutoCloseable {
             if (size < FILE_BYTES) { // room for both slots, before the disk is full
                 channel.write(ByteBuffer.allocate((int) (FILE_BYTES - size)), size);
             }
-            return new WalMark(channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES), dataId);
+            return new WalMark(
+                    Mappings.of(file, () -> channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES)), dataId);
         }
     }
 
