@@ -5,12 +5,15 @@ import io.reactorraft.spi.Metric;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Where the node stands, as numbers. A gauge keeps its last value for ever, so what no longer holds is taken back. Loop only. */
 final class Gauges {
     private final NodeContext node;
     private final Applier<?, ?> applier;
     private Map<String, Long> lags = Map.of();
+    private Set<String> members = Set.of();
     private long waited;
     private long toldBefore;
 
@@ -35,6 +38,15 @@ final class Gauges {
             }
         }
         recordLags(now);
+        forgetAllBut(peers);
+    }
+
+    private void forgetAllBut(List<Peer> peers) {
+        Set<String> now = peers.stream().map(peer -> peer.member().id()).collect(Collectors.toSet());
+        members.stream()
+                .filter(id -> !now.contains(id))
+                .forEach(id -> node.services().metrics().forget(node.groupId(), id));
+        members = now;
     }
 
     /** Those that waited at the last measurement already: under load some always wait for a moment. */

@@ -26,9 +26,22 @@ record SafeMetrics(RaftMetrics metrics, AtomicBoolean said) implements RaftMetri
         try {
             metrics.record(metric, groupId, peerId, value);
         } catch (RuntimeException broken) {
-            if (!said.getAndSet(true)) {
-                LOG.warn("the metrics throw, and lack what they throw at; this is said once", broken);
-            }
+            warnOnce(broken);
+        }
+    }
+
+    @Override
+    public void forget(String groupId, String peerId) {
+        try {
+            metrics.forget(groupId, peerId);
+        } catch (RuntimeException broken) {
+            warnOnce(broken);
+        }
+    }
+
+    private void warnOnce(RuntimeException broken) {
+        if (!said.getAndSet(true)) {
+            LOG.warn("the metrics throw, and lack what they throw at; this is said once", broken);
         }
     }
 }

@@ -20,4 +20,7 @@ public interface RaftMetrics {
      * @param value a count to add, a level to show, or a duration in nanoseconds, as the metric says
      */
     void record(Metric metric, String groupId, @Nullable String peerId, long value);
+
+    /** The peer has left the group. Its meters should go, or they show their last values for ever. */
+    default void forget(String groupId, String peerId) {}
 }

@@ -149,4 +149,10 @@ final class Groups {
     void record(Metric metric, String groupId, String peerId, long value) {
         metrics.record(metric, groupId, peerId, value);
     }
+
+    /** The group names this peer no more. Metrics that cannot forget it are left with values that raise no alert. */
+    void forget(String groupId, String peerId) {
+        metrics.record(Metric.PEER_CLOCK_SKEW, groupId, peerId, 0);
+        metrics.forget(groupId, peerId);
+    }
 }

@@ -2,7 +2,6 @@ package io.reactorraft.rsocket;
 
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.Member;
-import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.PeerStatus;
 import java.util.Collection;
 import java.util.Comparator;
@@ -70,8 +69,7 @@ final class PeerLinks {
         }
         links.forEach((peerId, link) -> {
             if (!named.contains(peerId) && link.groups().remove(groupId)) {
-                // A gauge keeps its last value: a removed member's clock would be complained of for ever.
-                wiring.groups().record(Metric.PEER_CLOCK_SKEW, groupId, peerId, 0);
+                wiring.groups().forget(groupId, peerId);
             }
             letGoIfRefused(groupId, peerId, link);
             releaseIfUnused(peerId, link);

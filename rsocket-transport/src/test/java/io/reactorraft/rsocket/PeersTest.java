@@ -6,6 +6,7 @@ import io.reactorraft.proto.Member;
 import io.reactorraft.proto.ProbeReply;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.PeerStatus;
+import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.testkit.TransportNode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -214,6 +216,30 @@ class PeersTest {
 
             a.await("takes it back", node -> measured.containsKey(Metric.PEER_CLOCK_SKEW));
             assertThat(measured.get(Metric.PEER_CLOCK_SKEW)).isZero();
+        }
+    }
+
+    @Test
+    void areForgottenByTheMetricsOnceTheyAreRemoved() {
+        Map<String, String> forgotten = new ConcurrentHashMap<>();
+        try (Cluster cluster = new Cluster()) {
+            TransportNode a = cluster.start("a");
+            TransportNode b = cluster.start("b");
+            a.transport().measure(new RaftMetrics() {
+                @Override
+                public void record(Metric metric, String groupId, @Nullable String peerId, long value) {}
+
+                @Override
+                public void forget(String groupId, String peerId) {
+                    forgotten.put(groupId, peerId);
+                }
+            });
+            Cluster.introduce(a, b);
+
+            a.peers(a);
+
+            a.await("has forgotten b", node -> !forgotten.isEmpty());
+            assertThat(forgotten).isEqualTo(Map.of(TransportNode.GROUP, "b"));
         }
     }
 

@@ -9,6 +9,7 @@ import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.RaftMetrics;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +34,8 @@ public final class MicrometerMetrics implements RaftMetrics {
 
     /** Meters that are registered; more groups and peers than that are not measured. */
     static final int MAX_METERS = 10_000;
+
+    private static final String SECONDS = ".seconds";
 
     /** Counters with the tag {@code peer}. */
     private static final Set<Metric> OF_PEERS = EnumSet.of(
@@ -75,6 +78,21 @@ public final class MicrometerMetrics implements RaftMetrics {
         meter.accept(value);
     }
 
+    @Override
+    public void forget(String groupId, String peerId) {
+        for (Metric metric : Metric.values()) {
+            meters.computeIfPresent(new Key(metric, groupId, peerId), (key, meter) -> {
+                for (String name : List.of(name(metric), name(metric) + SECONDS)) {
+                    registry.find(name)
+                            .tags("group", groupId, "peer", peerId)
+                            .meters()
+                            .forEach(registry::remove);
+                }
+                return null;
+            });
+        }
+    }
+
     /** All begin at zero. Prometheus sees no increase in a counter whose first value is its first event. */
     private static Set<Metric> countersOf(Key key) {
         return key.group.isEmpty() ? Set.of() : key.peer.isEmpty() ? OF_GROUPS : OF_PEERS;
@@ -101,7 +119,7 @@ public final class MicrometerMetrics implements RaftMetrics {
                         .strongReference(true)
                         .register(registry);
                 if (key.metric == Metric.PEER_CLOCK_SKEW) { // Prometheus wants seconds; the milliseconds are older
-                    Gauge.builder(name(key.metric) + ".seconds", latest, millis -> millis.get() / 1e3)
+                    Gauge.builder(name(key.metric) + SECONDS, latest, millis -> millis.get() / 1e3)
                             .tags(all)
                             .strongReference(true)
                             .register(registry);

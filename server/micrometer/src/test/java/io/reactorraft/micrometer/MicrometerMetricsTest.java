@@ -24,6 +24,26 @@ class MicrometerMetricsTest {
     private final MicrometerMetrics metrics = new MicrometerMetrics(registry);
 
     @Test
+    void aPeerThatHasLeftHasNoMetersUntilItComesBack() {
+        metrics.record(Metric.PEER_UP, "other", "n2", 1);
+        metrics.record(Metric.PEER_UP, "default", "n3", 1);
+        int ofOthers = registry.getMeters().size();
+        metrics.record(Metric.PEER_UP, "default", "n2", 1);
+        metrics.record(Metric.PEER_CLOCK_SKEW, "default", "n2", 7);
+        metrics.record(Metric.PEER_ROUND_TRIP, "default", "n2", 7);
+
+        metrics.forget("default", "n2");
+        assertThat(registry.getMeters()).hasSize(ofOthers);
+
+        metrics.record(Metric.PEER_UP, "default", "n2", 1);
+        assertThat(registry.get("raft.peer.up")
+                        .tags("group", "default", "peer", "n2")
+                        .gauge()
+                        .value())
+                .isOne();
+    }
+
+    @Test
     void countersAddUp() {
         metrics.record(Metric.PROPOSALS_APPLIED, "default", null, 2);
         metrics.record(Metric.PROPOSALS_APPLIED, "default", null, 3);
