@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -21,6 +22,8 @@ import reactor.core.publisher.Sinks;
  * <p>Thread-safe. While syncs are held, nothing that was written is durable, shown or answered.
  */
 public final class InMemoryDisk {
+    private static final AtomicLong DATA_IDS = new AtomicLong();
+
     private final Map<Path, Directory> directories = new HashMap<>();
     private final Map<Path, Map<String, InMemorySnapshot>> snapshots = new HashMap<>();
     private final List<Pending> pending = new ArrayList<>();
@@ -129,8 +132,9 @@ public final class InMemoryDisk {
         return next.promise.asMono();
     }
 
-    private ByteString dataId() {
-        return ByteString.copyFrom(ByteBuffer.allocate(16).putLong(8, directories.size() + 1));
+    /** No two directories have the same id, on whichever disks they lie. */
+    private static ByteString dataId() {
+        return ByteString.copyFrom(ByteBuffer.allocate(16).putLong(8, DATA_IDS.incrementAndGet()));
     }
 
     /** A write and its promise. */

@@ -7,6 +7,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.spi.LogStore;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -83,5 +84,13 @@ class InMemoryLogStoreTest extends FullDiskContract {
         disk.losePower();
 
         assertThat(open().hardState(GROUP).getCommit()).isEqualTo(3);
+    }
+
+    @Test
+    void directoriesOfTwoDisksHaveDifferentIds() {
+        Path path = Path.of("data");
+        assertThat(disk.take(path, this, "cluster", "n1").dataId())
+                .isNotEqualTo(
+                        new InMemoryDisk().take(path, this, "cluster", "n1").dataId());
     }
 }
