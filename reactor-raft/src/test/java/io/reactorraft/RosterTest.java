@@ -14,8 +14,11 @@ import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.MembershipChange;
 import io.reactorraft.replicated.Roster;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RosterTest {
@@ -29,6 +32,23 @@ class RosterTest {
                 Roster.EMPTY.after(Genesis.entry(List.of(Member.learner("a", "a:1"), Member.voter("b", "b:1"))));
         assertThat(roster.confState().getVotersList()).containsExactly("b");
         assertThat(roster.confState().getLearnersList()).containsExactly("a");
+    }
+
+    @Test
+    void theGroupKeepsItsIdentityWhenOldDisksAreForgotten() {
+        Set<ByteString> disks = new LinkedHashSet<>();
+        for (int i = 0; i < Roster.MAX_DATA_IDS; i++) {
+            disks.add(ByteString.copyFromUtf8("disk " + i));
+        }
+        Roster full = new Roster(THREE.confState(), THREE.members(), Map.of(), disks, null, Roster.Beginnings.NONE);
+
+        Roster later = full.after(noted(disk("n3", "one more")));
+
+        assertThat(later.dataIds())
+                .hasSize(Roster.MAX_DATA_IDS)
+                .contains(ByteString.copyFromUtf8("one more"))
+                .doesNotContain(ByteString.copyFromUtf8("disk 1"));
+        assertThat(later.founding()).isEqualTo(full.founding());
     }
 
     @Test

@@ -46,7 +46,7 @@ public record Roster(
     /** Removed members that are remembered; the oldest are forgotten, and then look like strangers. */
     public static final int MAX_REMOVED = 1_000;
 
-    /** Disks that are remembered; the oldest are forgotten. */
+    /** Disks that are remembered; the oldest are forgotten, except the first, by which the group is known. */
     public static final int MAX_DATA_IDS = 10_000;
 
     public static final Roster EMPTY =
@@ -203,7 +203,7 @@ public record Roster(
         Set<ByteString> used = new LinkedHashSet<>(dataIds);
         told.stream().map(Member::getDataId).filter(id -> !id.isEmpty()).forEach(used::add);
         while (used.size() > MAX_DATA_IDS) {
-            used.remove(used.iterator().next());
+            used.remove(used.stream().skip(1).findFirst().orElseThrow());
         }
         return used;
     }
