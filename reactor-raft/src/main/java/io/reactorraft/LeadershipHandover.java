@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>because it is not fit to lead ({@link NodeHealth}), as decided here once a tick;
+ *   <li>because it has lost its vote. If all voters are new, none could take over before;
  *   <li>because its node stops, or a follower's disk has lost entries: {@link #toAnyVoter};
  *   <li>because somebody names the next leader, or it is to lose its own vote ({@link MembershipPlan}): {@link #to}.
  * </ul>
@@ -42,6 +43,7 @@ final class LeadershipHandover {
     private final List<String> heirs = new ArrayList<>(); // to whom leadership was handed, the latest last
     private List<Alarm> warnedOf = List.of();
     private @Nullable Long handedOverNanos;
+    private @Nullable Long triedAsLearnerNanos;
     private int handoversWhileStalled;
     private boolean silent;
 
@@ -67,10 +69,29 @@ final class LeadershipHandover {
             }
             toAnyVoter(core);
         }
+        if (leads && isLearner(core) && mayTryAgainAsLearner(node.nanoTime())) {
+            toAnyVoter(core);
+        }
         // A successor may need entries that can only be read from the disk that hangs. Others hold them, too, and elect
         // one of their own.
         boolean inVain = leads && handoversWhileStalled > MOST_HANDOVERS;
         silent = inVain && (silent || areOthersEnough(core));
+    }
+
+    private boolean isLearner(RawNode core) {
+        Status.PeerProgress self = core.progress().get(node.settings().id());
+        return self != null && self.learner();
+    }
+
+    /** A transfer stops writes for up to an election timeout. At least another one passes before the next transfer. */
+    private boolean mayTryAgainAsLearner(long nowNanos) {
+        Long last = triedAsLearnerNanos;
+        if (last != null
+                && nowNanos - last < 2 * node.config().electionTimeout().toNanos()) {
+            return false;
+        }
+        triedAsLearnerNanos = nowNanos;
+        return true;
     }
 
     /**

@@ -72,6 +72,29 @@ class MembershipOfNodesTest {
     }
 
     @Test
+    void aLeaderThatStaysAsALearnerHandsOverToVotersThatAreAllNew() {
+        VirtualCluster cluster = new VirtualCluster(23, 3).started();
+        String old = cluster.leader();
+        List<String> written = new ArrayList<>(write(cluster, old, 0, 5));
+        List<Member> wanted =
+                new ArrayList<>(List.of(Member.learner(old, cluster.member(old).address())));
+        for (String id : List.of("n4", "n5", "n6")) {
+            wanted.add(cluster.member(id));
+        }
+        Told<List<Member>> done = Told.of(cluster.node(old).membership().reconcile(wanted));
+        cluster.pass(SECOND);
+        List.of("n4", "n5", "n6")
+                .forEach(id -> cluster.join(id, cluster.member(old).address()));
+        cluster.pass(Duration.ofSeconds(10));
+
+        assertThat(done.value()).hasSize(4);
+        assertThat(cluster.node(old).status().leadership().leading()).isFalse();
+        written.addAll(write(cluster, leaderOf(cluster, "n4", "n5", "n6"), 5, 10));
+        cluster.pass(SECOND);
+        assertThat(cluster.applied(old)).isEqualTo(written);
+    }
+
+    @Test
     void aRemovedMemberIsToldAndEndsAndTheOthersGoOn() {
         VirtualCluster cluster = new VirtualCluster(21, 3).started();
         cluster.pass(SECOND);
