@@ -146,8 +146,7 @@ final class FirstMembers {
     }
 
     private Mono<Optional<Entry>> round() {
-        Flux<Answer> ofSeeds =
-                Flux.fromIterable(settings.seeds()).flatMap(seed -> ask("whoever is at " + seed, "", seed));
+        Flux<Answer> ofSeeds = Flux.fromIterable(settings.seeds()).flatMap(seed -> ask(seedName(seed), "", seed));
         Flux<Answer> ofOthers =
                 Flux.fromIterable(others).flatMap(other -> ask(other.id(), other.id(), other.address()));
         return Mono.zip(ofSeeds.collectList(), ofOthers.collectList())
@@ -206,19 +205,52 @@ final class FirstMembers {
         Predicate<Answer> isLost = each -> settings.foundWithout().contains(each.name());
         List<Answer> waiting =
                 ofOthers.stream().filter(Answer::waits).filter(isLost.negate()).toList();
-        List<String> reasons = Stream.concat(
-                        all.stream()
-                                .filter(each -> !each.waits() && !isLost.test(each))
-                                .map(each -> each.name() + " (" + each.trouble() + ")"),
-                        waiting.stream()
-                                .filter(each -> !difference(each.beginning()).isEmpty())
-                                .map(each -> each.name() + ", " + difference(each.beginning())))
-                .toList();
+        List<String> reasons = new ArrayList<>();
+        all.stream()
+                .filter(each -> !each.waits() && !isLost.test(each))
+                .forEach(each -> reasons.add(each.name() + " (" + each.trouble() + ")"));
+        waiting.stream()
+                .filter(each -> !difference(each.beginning()).isEmpty())
+                .forEach(each -> reasons.add(each.name() + ", " + difference(each.beginning())));
+        ofSeeds.stream()
+                .filter(each -> each.waits() && !rivalry(each, ofOthers).isEmpty())
+                .forEach(each -> reasons.add(each.name() + ", " + rivalry(each, ofOthers)));
         if (reasons.isEmpty()) {
             return isToWrite(waiting) ? found(first(waiting)) : Mono.empty();
         }
         tellWhoIsMissing(reasons);
         return Mono.empty();
+    }
+
+    /** Why the node that waits at an address of {@code join} could bootstrap a second group; empty: it is one of the first members. */
+    private String rivalry(Answer seed, List<Answer> ofOthers) {
+        Member there = seed.self();
+        if (settings.foundWithout().contains(there.getId())) {
+            return "";
+        }
+        String difference = difference(seed.beginning());
+        if (!difference.isEmpty()) {
+            return difference + " (give all first members the same list)";
+        }
+        boolean isAnotherNode = Stream.concat(
+                        Stream.of(start.self()),
+                        ofOthers.stream().filter(Answer::waits).map(Answer::self))
+                .anyMatch(each -> each.getId().equals(there.getId())
+                        && PeerVerdict.isAnother(each.getDataId(), there.getDataId()));
+        if (isAnotherNode) {
+            return "which is a second node with the id '" + there.getId() + "' (give each node its own id)";
+        }
+        // A load balancer may hand each instance its own call.
+        boolean mayStandForOthers =
+                others.isEmpty() && !seed.name().equals(seedName(settings.self().address()));
+        return mayStandForOthers
+                ? "where this node itself answers: other nodes behind that address would bootstrap groups of their own"
+                        + " (list all first members, or start one node without join)"
+                : "";
+    }
+
+    private static String seedName(String address) {
+        return "whoever is at " + address;
     }
 
     /** Whether there is a group. A restored directory needs one that knows it. Members of commit 20b1e42 do not say whom they know. */

@@ -38,6 +38,29 @@ class FirstMembersTest {
                 .isNotEmpty());
     }
 
+    /** Each lists only itself, and asks the next one. */
+    @Test
+    void nodesThatAskEachOtherWithListsOfTheirOwnBootstrapNoGroup() {
+        VirtualCluster cluster = new VirtualCluster(1, 3);
+        for (int i = 1; i <= 3; i++) {
+            cluster.list("n" + i);
+            cluster.startAsking("n" + i, "host" + (i % 3 + 1) + ":7000");
+        }
+        cluster.pass(SECOND.multipliedBy(20));
+        ALL.forEach(id -> assertThat(cluster.log(id).lastIndex()).as(id).isZero());
+        assertThat(cluster.node("n1").status().alarms())
+                .singleElement()
+                .satisfies(alarm -> assertThat(alarm.message())
+                        .contains("host2:7000, which was started with the first members n2 instead of n1"));
+    }
+
+    @Test
+    void firstMembersThatAlsoAskEachOtherBootstrapOneGroup() {
+        VirtualCluster cluster = new VirtualCluster(1, 3);
+        ALL.forEach(id -> cluster.startAsking(id, "host1:7000", "host2:7000"));
+        assertThat(cluster.node(cluster.leader()).membership().members()).hasSize(3);
+    }
+
     /** n1 ran alone, and its list was made longer. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -108,7 +131,7 @@ class FirstMembersTest {
                 assertThat(cluster.applied(victim)).as(when).containsExactly("x");
             } else {
                 assertThat(emptied).as("%s: %s", when, failure).isTrue();
-                assertThat(failure).as(when).hasMessageContaining("member replace " + victim);
+                assertThat(failure).as(when).hasMessageContaining("Membership.replace(\"" + victim);
             }
         }
     }

@@ -98,6 +98,12 @@ final class VirtualCluster {
         return start(id);
     }
 
+    /** A node with an empty disk that is on its list of first members, and asks {@code seeds}, too. */
+    RaftNode<String, Long> startAsking(String id, String... seeds) {
+        joiners.put(id, List.of(seeds));
+        return start(id);
+    }
+
     /** One of those that started the group comes with an empty disk, and with no word of having started it. */
     RaftNode<String, Long> joinAnew(String id, String... seeds) {
         members.removeIf(member -> member.id().equals(id));
