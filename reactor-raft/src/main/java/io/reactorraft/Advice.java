@@ -1,27 +1,39 @@
 package io.reactorraft;
 
 import io.reactorraft.proto.Member;
+import io.reactorraft.spi.Procedures;
+import java.util.ServiceLoader;
 
-/**
- * How to change the members, for messages that may reach a program's author or the operator of a server: a call of {@link
- * Membership} for the one, a command for the other. Each works as it is written.
- */
+/** What messages advise, in the words of the program that runs the node: see {@link Procedures}. */
 final class Advice {
+    private static volatile Procedures procedures = new Procedures() {};
+
     private Advice() {}
+
+    /** Looks for the program's words. That reads the class path, so it happens when a node is built. */
+    static void load() {
+        ServiceLoader.load(Procedures.class, Advice.class.getClassLoader())
+                .findFirst()
+                .ifPresent(found -> procedures = found);
+    }
 
     /** How to have a member back that was removed, at the address that it shows. */
     static String add(Member member) {
-        String address = member.getAddressesCount() == 0 ? "HOST:PORT" : member.getAddresses(0);
-        return "Membership.add, or 'raft-server member add " + member.getId() + " " + address + "'";
+        return procedures.add(member.getId(), member.getAddressesCount() == 0 ? "HOST:PORT" : member.getAddresses(0));
     }
 
-    /** How to save the state of a member that is kept apart. */
+    /** How to save the state of a member that is quarantined. */
     static String save() {
-        return "RaftNode.inspect, or 'raft-server backup --consistency stale --to FILE'";
+        return procedures.saveState();
     }
 
     /** How to have the group expect a member with an empty data directory. */
     static String replace(String id) {
-        return "Membership.replace, or 'raft-server member replace " + id + "'";
+        return procedures.replace(id);
+    }
+
+    /** How to have a survivor go on alone. */
+    static String forceNewCluster(String id, long lastIndex) {
+        return procedures.forceNewCluster(id, lastIndex);
     }
 }

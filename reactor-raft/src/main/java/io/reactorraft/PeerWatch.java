@@ -35,6 +35,7 @@ final class PeerWatch {
     private final OtherGroups otherGroups;
     private final Departure departure;
     private final TwoHistories histories;
+    private final LostMajority lostMajority;
     private final PeerBroadcaster broadcaster;
     private List<Alarm> alarms = List.of();
     private boolean readsBack;
@@ -58,6 +59,7 @@ final class PeerWatch {
         this.otherGroups = new OtherGroups(settings.id(), node.threads().nanoTime());
         this.departure = new Departure(node, members, refusals, otherGroups);
         this.histories = new TwoHistories(settings, node.threads().nanoTime());
+        this.lostMajority = new LostMajority(settings);
         this.broadcaster = new PeerBroadcaster(node.signals());
     }
 
@@ -219,6 +221,7 @@ final class PeerWatch {
         if (!readsBack) {
             histories.found(core.takeOtherHistories());
             raiseAlarms();
+            lostMajority.tick(status.latest(), node.nanoTime());
         }
         departure.tick(core, readsBack);
     }

@@ -238,6 +238,7 @@ public final class RaftNodeBuilder<C, R> {
      */
     public RaftNode<C, R> build() {
         NodeSettings settings = settings();
+        Advice.load();
         NodeServices services = new NodeServices(
                 transport == null ? theOne(Transport.class) : transport,
                 transport == null,

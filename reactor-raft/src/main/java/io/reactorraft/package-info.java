@@ -123,6 +123,7 @@
  *   Joining                how a new member asks to be let in
  *   OwnAddress             tells the group a new address of this node
  *   PeerWatch              judges peers
+ *   LostMajority           tells the operator what to do without a majority
  *   Departure              whether this node must end: removed, refused, or beside another group
  *   PeerVerdict            what the group has against a peer
  *   Refusals               which peers refuse this node

@@ -28,7 +28,7 @@ class MemberDirectoryTest {
         assertThat(judge(member("n2", "disk a"))).isNull();
         assertThat(judge(member("n2", "disk b"))).satisfies(refusal -> {
             assertThat(refusal.verdict()).isEqualTo(Verdict.WIPED);
-            assertThat(refusal.reason()).contains("member replace n2");
+            assertThat(refusal.reason()).contains("Membership.replace(\"n2\")");
         });
         assertThat(judge(member("n1", "any"))).as("nothing is noted yet").isNull();
         assertThat(judge(member("n9", "any"))).as("a stranger").isNull();
@@ -59,7 +59,7 @@ class MemberDirectoryTest {
                 .as("with an empty disk and its old flags it would found the group once more")
                 .satisfies(refusal -> {
                     assertThat(refusal.verdict()).isEqualTo(Verdict.REMOVED);
-                    assertThat(refusal.reason()).contains("member add n2");
+                    assertThat(refusal.reason()).contains("Membership.add(Member.voter(\"n2\"");
                 });
         assertThat(directory.all()).hasSize(1);
         apply(List.of("n1", "n2"), member("n2", "disk c"));

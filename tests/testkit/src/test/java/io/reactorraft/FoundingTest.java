@@ -125,7 +125,7 @@ class FoundingTest {
         assertThat(cluster.machine("n3").failure())
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("was founded without this directory")
-                .hasMessageContaining("member add n3 host3:7000");
+                .hasMessageContaining("Membership.add(Member.voter(\"n3\", \"host3:7000\"))");
         assertThat(cluster.log("n3").lastIndex()).isEqualTo(Founding.INDEX);
     }
 

@@ -63,7 +63,7 @@ class JoinRefusalsTest {
                         "n3",
                         all,
                         Kind.WIPED,
-                        "member replace n3"),
+                        "Membership.replace(\"n3\")"),
                 row("under the id of one that was removed", remove("n3"), "n3", all, Kind.WIPED, "was removed"),
                 row("without anybody to ask", cluster -> {}, "n4", List.of(), Kind.FOREIGN, "say which members to ask"),
                 late("where nobody leads", cluster -> {

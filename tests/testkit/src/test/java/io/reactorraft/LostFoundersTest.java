@@ -32,7 +32,7 @@ class LostFoundersTest {
                     .isInstanceOfSatisfying(
                             StartRefusedException.class,
                             refused -> assertThat(refused.kind()).isEqualTo(Kind.WIPED))
-                    .hasMessageContaining("member replace " + id);
+                    .hasMessageContaining("Membership.replace(\"" + id);
             assertThat(cluster.log(id).lastIndex()).as("it founded nothing").isZero();
         });
         assertThat(cluster.log("n1").lastIndex()).isEqualTo(last);
@@ -166,7 +166,7 @@ class LostFoundersTest {
         cluster.start("n1");
         cluster.pass(SECOND.multipliedBy(10));
         assertThat(cluster.log("n1").lastIndex()).isEqualTo(last);
-        assertThat(cluster.machine("n2").failure()).hasMessageContaining("member replace n2");
+        assertThat(cluster.machine("n2").failure()).hasMessageContaining("Membership.replace(\"n2\")");
     }
 
     /** The operator takes n1 for lost, and it is not. */

@@ -30,7 +30,7 @@ class OlderCopyTest {
                         StartRefusedException.class,
                         refused -> assertThat(refused.kind()).isEqualTo(StartRefusedException.Kind.WIPED))
                 .hasMessageContaining("is an older copy: it ends at entry")
-                .hasMessageContaining("member replace " + follower);
+                .hasMessageContaining("Membership.replace(\"" + follower);
     }
 
     /** The write is on the old leader's disk, which is away, and was on the one that went back in time. */

@@ -48,7 +48,7 @@ class RefusedNodeTest {
                 .isInstanceOfSatisfying(
                         StartRefusedException.class,
                         refusal -> assertThat(refusal.kind()).isEqualTo(StartRefusedException.Kind.WIPED))
-                .hasMessageContaining("member replace " + wiped);
+                .hasMessageContaining("Membership.replace(\"" + wiped);
         assertThat(cluster.applied(lagging)).containsExactly("kept by " + leader + " alone soon");
     }
 

@@ -161,7 +161,8 @@ class TwoHistoriesTest {
                     .filteredOn(alarm -> alarm.kind() == Alarm.Kind.TWO_HISTORIES)
                     .as(each)
                     .isNotEmpty()
-                    .allSatisfy(alarm -> assertThat(alarm.message()).contains("'" + id + "'", "member replace " + id));
+                    .allSatisfy(alarm ->
+                            assertThat(alarm.message()).contains("'" + id + "'", "Membership.replace(\"" + id));
         }
         Told<Long> read = Told.of(cluster.node(id).readIndex(Consistency.LINEARIZABLE));
         Told<Long> stale = Told.of(cluster.node(id).readIndex(Consistency.STALE));

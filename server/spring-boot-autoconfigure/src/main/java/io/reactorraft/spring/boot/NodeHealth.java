@@ -80,7 +80,9 @@ final class NodeHealth {
                 .toList();
         return unreachable.isEmpty()
                 ? "no leader is known"
-                : "no leader is known; these members cannot be reached: " + String.join(", ", unreachable);
+                : "no leader is known; these members cannot be reached: " + String.join(", ", unreachable)
+                        + ". Start them. Only if a majority has lost its data for good, let one survivor go on alone with "
+                        + RecoveryProperties.FORCE;
     }
 
     private static boolean isHalted(RaftStatus status) {

@@ -1,0 +1,22 @@
+package io.reactorraft.spring.boot;
+
+import io.reactorraft.spi.Procedures;
+
+/** Lets the node's messages advise the actuator and the properties of an application. Public for the service loader alone. */
+public final class ActuatorProcedures implements Procedures {
+
+    @Override
+    public String add(String id, String address) {
+        return "POST /actuator/raft/add/" + id + "/" + address + " at another instance, or Membership.add";
+    }
+
+    @Override
+    public String replace(String id) {
+        return "POST /actuator/raft/replace/" + id + " at another instance, or Membership.replace";
+    }
+
+    @Override
+    public String forceNewCluster(String id, long lastIndex) {
+        return "start it with " + RecoveryProperties.FORCE + "=" + id + "@" + lastIndex;
+    }
+}
