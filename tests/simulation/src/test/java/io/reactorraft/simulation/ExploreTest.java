@@ -19,18 +19,23 @@ class ExploreTest {
 
     @Test
     void nothingIsViolatedUnderRandomFaults() throws InterruptedException {
-        assertHolds(FaultMode.UNIFORM, new SeedRange(1, 2_000), Layer.NODES, Layer.CORES);
+        assertHolds(FaultMode.UNIFORM, sample(2_000), Layer.NODES, Layer.CORES);
     }
 
     @Test
     void nothingIsViolatedUnderTheNemesis() throws InterruptedException {
-        assertHolds(FaultMode.PHASED, new SeedRange(1, 200), Layer.NODES, Layer.CORES);
+        assertHolds(FaultMode.PHASED, sample(200), Layer.NODES, Layer.CORES);
     }
 
     @Test
     void nothingIsViolatedWhileMembersComeAndGo() throws InterruptedException {
-        assertHolds(FaultMode.UNIFORM, new SeedRange(1, 60), Layer.MEMBERS);
-        assertHolds(FaultMode.PHASED, new SeedRange(1, 40), Layer.MEMBERS);
+        assertHolds(FaultMode.UNIFORM, sample(60), Layer.MEMBERS);
+        assertHolds(FaultMode.PHASED, sample(40), Layer.MEMBERS);
+    }
+
+    /** The share of these seeds that {@code campaign.percent} asks for. Fewer than 20 seeds would miss the rare faults. */
+    private static SeedRange sample(int seeds) {
+        return new SeedRange(1, Math.max(20, seeds * Integer.getInteger("campaign.percent", 100) / 100));
     }
 
     private static void assertHolds(FaultMode mode, SeedRange seeds, Layer... layers) throws InterruptedException {
