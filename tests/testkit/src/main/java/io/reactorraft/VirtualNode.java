@@ -60,6 +60,11 @@ public final class VirtualNode {
         static final Special NONE = new Special(Set.of(), null, RaftMetrics.NONE, Tracing.NONE);
     }
 
+    /** The state machine of a node that only takes part in elections, as {@link RaftNode#builder(String)} has it. */
+    public static StateMachine<Void, Void> electionOnly() {
+        return new ElectionOnly();
+    }
+
     /** The node, not yet started. */
     public static <C, R> RaftNode<C, R> create(Place place, StateMachine<C, R> stateMachine, Clockwork clockwork) {
         return create(place, stateMachine, Map.of(), clockwork);

@@ -79,6 +79,11 @@ final class BrokenCore extends ClassLoader {
         return call("seed", trials.layer().name(), trials.mode().name(), seed);
     }
 
+    /** Runs a seed of {@code replicas}: what is violated; empty: nothing. */
+    Optional<String> replicas(long seed) {
+        return call("replicas", seed);
+    }
+
     /** Runs a script to its end, whatever it expects, and tells the core's steps. What went wrong; empty: nothing. */
     Optional<String> traceScript(ScriptFile script, Consumer<String> steps) {
         return call("traceScript", script.name(), script.text(), steps);

@@ -19,6 +19,9 @@ record BugResult(String id, String digest, List<Finding> findings) {
     /** The conformance scripts. */
     static final String SCRIPTS = "scripts";
 
+    /** The simulation of commands that fail. */
+    static final String REPLICAS = "replicas";
+
     /**
      * What one suite found.
      *

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Runs all suites against one copy of the core, each until it notices something. */
+/** Runs the suites against one copy of the core, each until it notices something. A bug of the runtime gets {@code replicas} alone. */
 final class BugTrial {
 
     /** A seed takes a few hundredths of a second. */
@@ -49,9 +49,14 @@ final class BugTrial {
         BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
         List<Finding> findings = new ArrayList<>();
         try (Patience patience = new Patience()) {
-            unitTests(core, patience, findings);
-            scripts(sources, patience, findings);
-            simulation(core, patience, findings);
+            if (!sources.hasBrokenRuntime()) {
+                unitTests(core, patience, findings);
+                scripts(sources, patience, findings);
+                simulation(core, patience, findings);
+            }
+            if (sources.hasBrokenRuntime() || id.equals(BugCampaign.CONTROL)) {
+                replicas(core, patience, findings);
+            }
         }
         return new BugResult(id, sources.digest(), findings);
     }
@@ -94,6 +99,16 @@ final class BugTrial {
             }
         }
         findings.add(new Finding(BugResult.SCRIPTS, tried, noticed.orElse(null)));
+    }
+
+    private void replicas(BrokenCore core, Patience patience, List<Finding> findings) throws InterruptedException {
+        long tried = 0;
+        Optional<String> noticed = Optional.empty();
+        while (noticed.isEmpty() && tried < seeds.most) {
+            long seed = ++tried;
+            noticed = patience.with(SEED_LIMIT, () -> core.replicas(seed));
+        }
+        findings.add(new Finding(BugResult.REPLICAS, tried, noticed.orElse(null)));
     }
 
     /** Seed by seed, every way of running one in turn, so that the one that notices a bug soonest ends it. */

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bugs",
         description = {
-            "Applies seeded bugs to the core, one at a time, and runs the suites against each.",
+            "Applies seeded bugs to the core or the runtime, one at a time, and runs the suites against each.",
             "Ends with 0 where every bug is noticed and the source as it is is not."
         },
         mixinStandardHelpOptions = true)

@@ -16,14 +16,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The sources of the core and of the quorums' arithmetic, as text by path below the folder of sources. Immutable. */
+/**
+ * The sources of the core and of the quorums' arithmetic, as text by path below the folder of sources. A file of the runtime is among
+ * them only if a bug has changed it. Immutable.
+ */
 final class CoreSources {
 
     private static final List<String> PACKAGES = List.of("io/reactorraft/core", "io/reactorraft/quorum");
 
+    private static final String OURS = "io/reactorraft/";
+
+    private final Path root;
     private final SortedMap<String, String> texts;
 
-    private CoreSources(SortedMap<String, String> texts) {
+    private CoreSources(Path root, SortedMap<String, String> texts) {
+        this.root = root;
         this.texts = Collections.unmodifiableSortedMap(texts);
     }
 
@@ -38,7 +45,7 @@ final class CoreSources {
                 }
             }
         }
-        return new CoreSources(texts);
+        return new CoreSources(root, texts);
     }
 
     Map<String, String> texts() {
@@ -52,11 +59,9 @@ final class CoreSources {
     CoreSources with(SeededBug bug) throws BugException {
         SortedMap<String, String> patched = new TreeMap<>(texts);
         for (UnifiedDiffFile changes : bug.files()) {
-            String path = patched.keySet().stream()
-                    .filter(each -> changes.getToFile().endsWith("/" + each))
-                    .findFirst()
-                    .orElseThrow(() -> new BugException(bug.id() + ": there is no source " + changes.getToFile()));
-            String before = patched.getOrDefault(path, "");
+            String file = changes.getToFile();
+            String path = file.substring(Math.max(0, file.indexOf(OURS)));
+            String before = patched.containsKey(path) ? patched.get(path) : readForBug(bug, path);
             try {
                 // The library fails if it looks for a change beyond the last line, and an earlier patch may have taken
                 // lines out.
@@ -73,7 +78,20 @@ final class CoreSources {
                 throw new BugException(bug.id() + ": changes nothing in " + path);
             }
         }
-        return new CoreSources(patched);
+        return new CoreSources(root, patched);
+    }
+
+    private String readForBug(SeededBug bug, String path) throws BugException {
+        try {
+            return Files.readString(root.resolve(path));
+        } catch (IOException missing) {
+            throw new BugException(bug.id() + ": there is no source " + path + " in " + root);
+        }
+    }
+
+    /** Whether a bug has changed a file outside of the core. */
+    boolean hasBrokenRuntime() {
+        return texts.keySet().stream().anyMatch(path -> PACKAGES.stream().noneMatch(path::startsWith));
     }
 
     /** Tells these sources from any others. */

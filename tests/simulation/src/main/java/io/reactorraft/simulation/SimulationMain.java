@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
             ExploreCommand.class,
             ReplayCommand.class,
             ConnectionsCommand.class,
+            ReplicasCommand.class,
             BugsCommand.class,
             TraceCommand.class
         })
@@ -55,7 +56,7 @@ public final class SimulationMain implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "name what to do: conformance, histories, explore, replay, connections, bugs or trace");
+                "name what to do: conformance, histories, explore, replay, connections, replicas, bugs or trace");
     }
 
     /** From the manifest; a build that was not packaged has none. */

@@ -1,6 +1,7 @@
 package io.reactorraft.simulation;
 
 import io.reactorraft.core.StepTrace;
+import io.reactorraft.simulation.replicas.ReplicaRun;
 import io.reactorraft.testkit.FaultMode;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,6 +22,11 @@ final class Suites {
         return Layer.valueOf(layer)
                 .run(FaultMode.valueOf(mode), Campaign.nodesOf(seed, 0), seed, null)
                 .violation();
+    }
+
+    /** What this seed of {@code replicas} violates; null: nothing. */
+    static @Nullable String replicas(long seed) {
+        return ReplicaRun.run(seed, null).violation();
     }
 
     /** Runs the script to its end; null, or why it cannot be read. */

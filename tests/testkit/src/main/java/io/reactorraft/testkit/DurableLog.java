@@ -89,7 +89,7 @@ final class DurableLog implements LogView {
 
     /** This node made a snapshot of its own; the log stays as it is. */
     void keep(SnapshotMetadata snapshot) {
-        if (snapshot.getIndex() > mark.getIndex()) {
+        if (snapshot.getIndex() >= mark.getIndex()) {
             mark = snapshot;
         }
     }

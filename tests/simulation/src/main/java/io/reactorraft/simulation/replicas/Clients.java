@@ -1,0 +1,164 @@
+package io.reactorraft.simulation.replicas;
+
+import io.reactorraft.Applied;
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
+import io.reactorraft.RaftNode;
+import io.reactorraft.RaftPart;
+import io.reactorraft.Session;
+import io.reactorraft.testkit.SimulatedWorld;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Propose commands, alone, in sessions and in streams, and read. They tell the {@link Oracle} every answer. */
+final class Clients {
+    private static final long LONGEST_PAUSE_MILLIS = 400;
+    private static final int RETRIES = 3;
+
+    private final Group group;
+    private final SimulatedWorld world;
+    private final Oracle oracle;
+    private boolean writes = true;
+
+    /** The ways to propose, which {@link RaftNode} and {@link RaftPart} have in common. */
+    private record Door(
+            Function<Long, Mono<Applied<Long>>> propose,
+            Function<Flux<Long>, Flux<Applied<Long>>> proposeAll,
+            Supplier<Mono<Session<Long, Long>>> session) {
+
+        static Door of(RaftPart<?, Long, Long> part) {
+            return new Door(part::propose, part::proposeAll, part::session);
+        }
+
+        @SuppressWarnings("unchecked") // a member with the application's ledger was built with it
+        static Door of(RaftNode<?, ?> node, Machine machine) {
+            RaftNode<Long, Long> own = (RaftNode<Long, Long>) node;
+            return switch (machine) {
+                case APPLICATION -> new Door(own::propose, own::proposeAll, own::session);
+                case FIRST_PART -> of(node.part(Ledger.FirstPart.class));
+                case SECOND_PART -> of(node.part(Ledger.SecondPart.class));
+            };
+        }
+    }
+
+    Clients(Group group) {
+        this.group = group;
+        this.world = group.world();
+        this.oracle = group.oracle();
+    }
+
+    /** From now on a request comes every now and then. */
+    void begin() {
+        world.after(Group.nanos(world.between(0, LONGEST_PAUSE_MILLIS)), this::begin);
+        Replica replica = world.oneOf(group.replicas());
+        if (writes && world.percent(50)) {
+            send(replica, Set.of());
+        } else if (isOpen(replica)) {
+            read(replica, anyMachine(replica)).subscribe(state -> {}, failure -> {});
+        }
+    }
+
+    /** From now on the requests that come by themselves are reads. */
+    void stopWriting() {
+        writes = false;
+    }
+
+    /** Proposes a command that fails on these members, in any way and for any state machine that the replica has. */
+    void send(Replica replica, Set<String> failsOn) {
+        if (!isOpen(replica)) {
+            return;
+        }
+        Machine machine = anyMachine(replica);
+        if (world.percent(15)) {
+            stream(replica, machine, failsOn);
+            return;
+        }
+        Command command = oracle.newCommand(machine, failsOn.isEmpty() && world.percent(5), failsOn, 0);
+        if (world.percent(20)) {
+            Door.of(replica.node(), machine)
+                    .session
+                    .get()
+                    .subscribe(
+                            session -> retry(replica, command, session.propose(command.id()), RETRIES), failure -> {});
+        } else {
+            propose(replica, command).subscribe(applied -> {}, failure -> {});
+        }
+    }
+
+    Mono<Applied<Long>> propose(Replica replica, Command command) {
+        return Door.of(replica.node(), command.machine())
+                .propose
+                .apply(command.id())
+                .doOnNext(applied -> acknowledged(replica, command, applied))
+                .doOnError(failure -> {
+                    if (!(failure instanceof RaftException.OutcomeUnknown)) {
+                        oracle.refused(command, failure);
+                    }
+                });
+    }
+
+    /** Repeats a command of a session until its outcome is certain. */
+    private void retry(Replica replica, Command command, Mono<Applied<Long>> proposal, int retries) {
+        RaftNode<?, ?> asked = replica.node();
+        Runnable again = () -> world.after(Group.nanos(world.between(0, 3_000)), () -> {
+            if (retries > 0 && replica.isUp() && replica.node().equals(asked)) {
+                retry(replica, command, proposal, retries - 1);
+            }
+        });
+        proposal.subscribe(applied -> acknowledged(replica, command, applied), failure -> {
+            if (failure instanceof RaftException.Rejected) {
+                oracle.refused(command, failure);
+            } else {
+                again.run();
+            }
+        });
+    }
+
+    /** Three commands, of which one may fail. */
+    private void stream(Replica replica, Machine machine, Set<String> failsOn) {
+        List<Command> commands = new ArrayList<>();
+        long failing = world.between(0, 2);
+        long previous = 0;
+        for (int i = 0; i < 3; i++) {
+            commands.add(oracle.newCommand(machine, false, i == failing ? failsOn : Set.of(), previous));
+            previous = commands.get(i).id();
+        }
+        Iterator<Command> unanswered = commands.iterator();
+        Door.of(replica.node(), machine)
+                .proposeAll
+                .apply(Flux.fromIterable(commands).map(Command::id))
+                .subscribe(applied -> acknowledged(replica, unanswered.next(), applied), failure -> {});
+    }
+
+    private void acknowledged(Replica replica, Command command, Applied<Long> applied) {
+        group.count(
+                command.machine() == Machine.APPLICATION
+                        ? Reached.ACKNOWLEDGED_COMMAND
+                        : Reached.ACKNOWLEDGED_COMMAND_OF_A_PART);
+        oracle.acknowledged(replica.id(), command, applied);
+    }
+
+    Mono<Line> read(Replica replica, Machine machine) {
+        Ledger ledger = Objects.requireNonNull(replica.ledgers().get(machine));
+        Consumer<Line> result = oracle.read(replica.id(), machine);
+        return replica.node()
+                .read(world.percent(30) ? Consistency.LEASE : Consistency.LINEARIZABLE, ledger::state)
+                .doOnNext(result.andThen(state -> group.count(Reached.LINEARIZABLE_READ)));
+    }
+
+    private static boolean isOpen(Replica replica) {
+        return replica.isUp() && !replica.ledgers().isEmpty();
+    }
+
+    private Machine anyMachine(Replica replica) {
+        return world.oneOf(List.copyOf(replica.ledgers().keySet()));
+    }
+}

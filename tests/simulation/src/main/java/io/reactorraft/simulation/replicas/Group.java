@@ -1,0 +1,135 @@
+package io.reactorraft.simulation.replicas;
+
+import io.reactorraft.Member;
+import io.reactorraft.RaftConfig;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.testkit.SimulatedWorld;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+
+/** The members of one run, with settings that its seed decides. Time passes only in {@link #pass} and {@link #await}. */
+final class Group {
+    private static final long LOOK_MILLIS = 50;
+
+    private final SimulatedWorld world;
+    private final CommittedLog log = new CommittedLog();
+    private final Oracle oracle;
+    private final List<Member> founders = new ArrayList<>();
+    private final List<Replica> replicas = new ArrayList<>();
+    private final RaftConfig config;
+    private final Ledger.WhenEmpty whenEmpty;
+    private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
+    private LongConsumer onSkip = index -> {};
+
+    Group(SimulatedWorld world) {
+        this.world = world;
+        this.oracle = new Oracle(world, log);
+        this.config = RaftConfig.defaults()
+                .withHeartbeatInterval(Duration.ofMillis(200)) // an idle group costs half as many events
+                .withSnapshotEntries(world.oneOf(List.of(0, 0, 0, 5, 30)))
+                .withKeepEntries(world.oneOf(List.of(2, 5_000)))
+                .withSnapshotPause(Duration.ofMillis(300))
+                .withLeaseReads(world.percent(25));
+        this.whenEmpty = world.percent(60) ? Ledger.WhenEmpty.WRITES : world.oneOf(List.of(Ledger.WhenEmpty.values()));
+        int size = world.percent(25) ? 5 : 3;
+        for (int i = 1; i <= size; i++) {
+            founders.add(Member.voter("n" + i, "host" + i + ":7000"));
+        }
+        founders.forEach(member -> replicas.add(new Replica(member, this)));
+    }
+
+    SimulatedWorld world() {
+        return world;
+    }
+
+    CommittedLog log() {
+        return log;
+    }
+
+    Oracle oracle() {
+        return oracle;
+    }
+
+    List<Member> founders() {
+        return founders;
+    }
+
+    RaftConfig config() {
+        return config;
+    }
+
+    /** The kind of the application's state machine. */
+    Ledger.WhenEmpty whenEmpty() {
+        return whenEmpty;
+    }
+
+    List<Replica> replicas() {
+        return replicas;
+    }
+
+    List<Replica> running() {
+        return replicas.stream().filter(Replica::isUp).toList();
+    }
+
+    Optional<Replica> leader() {
+        return running().stream()
+                .filter(replica -> replica.node().status().leadership().leading())
+                .max(Comparator.comparingLong(
+                        replica -> replica.node().status().leadership().term()));
+    }
+
+    void count(Reached what) {
+        reached.merge(what, 1L, Long::sum);
+    }
+
+    Map<Reached, Long> reached() {
+        return reached;
+    }
+
+    /** The listener is told the index of each skipped entry, when a disk first notes that the skip is committed. */
+    void onSkip(LongConsumer listener) {
+        onSkip = listener;
+    }
+
+    static long nanos(long millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    void pass(long millis) {
+        long limit = world.now() + nanos(millis);
+        while (world.step(limit)) {
+            for (Replica replica : replicas) {
+                readLog(replica);
+            }
+        }
+    }
+
+    /** Lets time pass until the condition holds. False if it does not hold in time. */
+    boolean await(long millis, BooleanSupplier condition) {
+        for (long waited = 0; !condition.getAsBoolean(); waited += LOOK_MILLIS) {
+            if (waited >= millis || world.hasEnded()) {
+                return false;
+            }
+            pass(LOOK_MILLIS);
+        }
+        return true;
+    }
+
+    private void readLog(Replica replica) {
+        Entry entry;
+        while ((entry = replica.host().committed(log.nextIndex())) != null) {
+            long skipped = log.add(entry);
+            if (skipped > 0) {
+                onSkip.accept(skipped);
+            }
+        }
+    }
+}

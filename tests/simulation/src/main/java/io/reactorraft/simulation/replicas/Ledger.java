@@ -1,0 +1,106 @@
+package io.reactorraft.simulation.replicas;
+
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.RaftException;
+import io.reactorraft.StateMachine;
+import java.nio.ByteBuffer;
+import java.util.List;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** A state machine that writes a line for each command, so that its state shows every effect. */
+class Ledger implements StateMachine<Long, Long> {
+    private static final int LINE_BYTES = 3 * Long.BYTES;
+
+    private final Replica replica;
+    private final Oracle oracle;
+    private final WhenEmpty whenEmpty;
+    private Line state = Line.NONE;
+
+    /** What {@link #snapshot} does before the first command. Users write state machines of each kind. */
+    enum WhenEmpty {
+        /** It writes a buffer, as always. Such a ledger keeps its state if it is asked to restore no buffer at all. */
+        WRITES,
+        /** It writes no buffer, like a node without a state machine. */
+        WRITES_NOTHING,
+        THROWS
+    }
+
+    /** A node finds a part by its class. */
+    static final class FirstPart extends Ledger {
+        FirstPart(Replica replica, Oracle oracle) {
+            super(replica, oracle, WhenEmpty.WRITES);
+        }
+    }
+
+    /** See {@link FirstPart}. */
+    static final class SecondPart extends Ledger {
+        SecondPart(Replica replica, Oracle oracle) {
+            super(replica, oracle, WhenEmpty.WRITES);
+        }
+    }
+
+    Ledger(Replica replica, Oracle oracle, WhenEmpty whenEmpty) {
+        this.replica = replica;
+        this.oracle = oracle;
+        this.whenEmpty = whenEmpty;
+    }
+
+    Line state() {
+        return state;
+    }
+
+    @Override
+    public Codec<Long> commandCodec() {
+        return Codec.int64();
+    }
+
+    @Override
+    public Codec<Long> resultCodec() {
+        return Codec.int64();
+    }
+
+    @Override
+    public Long apply(Committed<Long> entry) {
+        Command command = oracle.command(entry.command());
+        oracle.applies(replica.id(), command, entry.index(), state);
+        if (command.isRejected()) {
+            throw new RaftException.Rejected("the ledger refuses command " + command.id());
+        }
+        if (replica.failsOn(command, entry.index())) {
+            state = state.then(-command.id(), entry.index(), 0);
+            throw new IllegalStateException("the ledger fails on command " + command.id());
+        }
+        state = state.then(command.id(), entry.index(), entry.time().toEpochMilli());
+        return state.hash();
+    }
+
+    @Override
+    public Flux<ByteBuffer> snapshot() {
+        List<Line> lines = state.all();
+        if (lines.isEmpty() && whenEmpty == WhenEmpty.THROWS) {
+            throw new IllegalStateException("this ledger cannot capture its empty state");
+        }
+        ByteBuffer bytes =
+                ByteBuffer.allocate(Integer.BYTES + lines.size() * LINE_BYTES).putInt(lines.size());
+        lines.forEach(
+                line -> bytes.putLong(line.command()).putLong(line.index()).putLong(line.timeMillis()));
+        return lines.isEmpty() && whenEmpty == WhenEmpty.WRITES_NOTHING ? Flux.empty() : Flux.just(bytes.flip());
+    }
+
+    @Override
+    public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+        if (whenEmpty == WhenEmpty.WRITES_NOTHING) {
+            state = Line.NONE;
+        }
+        return snapshot.doOnNext(this::read).then();
+    }
+
+    private void read(ByteBuffer bytes) {
+        state = Line.NONE;
+        for (int left = bytes.getInt(); left > 0; left--) {
+            state = state.then(bytes.getLong(), bytes.getLong(), bytes.getLong());
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.reactorraft.simulation.replicas;
+
+import io.reactorraft.Applied;
+import io.reactorraft.testkit.SimulatedWorld;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notes what replicas hold and what clients are told, and judges it when the run is over. Only then is it known which entries were
+ * skipped.
+ *
+ * <p>The right state at an index has one line for each command before that index, in order, except those that were rejected or skipped.
+ * Between a skipped entry and its {@code UNDO} replicas may differ in that one command, because some of them could apply it.
+ */
+final class Oracle {
+    private final SimulatedWorld world;
+    private final CommittedLog log;
+    private final List<Command> commands = new ArrayList<>();
+    private final Map<Machine, SortedMap<Long, Command>> given = new EnumMap<>(Machine.class); // by index
+    private final Map<Long, Long> indexes = new HashMap<>(); // by command
+    private final Map<Long, String> refused = new HashMap<>(); // by command
+    private final Set<Long> acknowledged = new HashSet<>(); // commands
+    private final List<Sight> sights = new ArrayList<>();
+    private final List<Answer> answers = new ArrayList<>();
+    private final List<Long> skips = new ArrayList<>(); // that were acknowledged
+    private long answeredUpTo;
+
+    /** A state that has to be right for all entries below {@code index}. */
+    private record Sight(String member, String occasion, Machine machine, long index, Line state) {}
+
+    /** A client was told that the state had this hash after the command at {@code index}. */
+    private record Answer(String member, String what, Machine machine, long index, long hash) {}
+
+    Oracle(SimulatedWorld world, CommittedLog log) {
+        this.world = world;
+        this.log = log;
+    }
+
+    Command newCommand(Machine machine, boolean isRejected, Set<String> failsOn, long follows) {
+        commands.add(new Command(commands.size() + 1L, machine, isRejected, failsOn, follows));
+        return command(commands.size());
+    }
+
+    Command command(long id) {
+        return commands.get((int) id - 1);
+    }
+
+    /** A state machine with this state is given a command. */
+    void applies(String member, Command command, long index, Line state) {
+        world.tell(member, () -> "applies index " + index + ": " + command);
+        given(command.machine()).put(index, command);
+        long first = indexes.computeIfAbsent(command.id(), id -> index);
+        if (first != index) {
+            world.violation(member + " applies command " + command.id() + " at index " + index + ", and index " + first
+                    + " had it already");
+        } else if (state.index() >= index) {
+            world.violation(member + " applies index " + index + " twice: its state has " + state + " already");
+        }
+        sights.add(new Sight(member, "applies", command.machine(), index, state));
+    }
+
+    void acknowledged(String member, Command command, Applied<Long> applied) {
+        world.tell(member, () -> "acknowledges command " + command.id() + " at index " + applied.index());
+        if (indexes.getOrDefault(command.id(), 0L) != applied.index()) {
+            world.violation(member + " acknowledges command " + command.id() + " at index " + applied.index()
+                    + ", where no replica has applied it");
+        }
+        acknowledged.add(command.id());
+        answers.add(new Answer(member, "acknowledged", command.machine(), applied.index(), applied.result()));
+        answered(applied.index());
+    }
+
+    /** The client was told that the command is not applied, and never will be. */
+    void refused(Command command, Throwable why) {
+        refused.put(command.id(), why.toString());
+    }
+
+    void skipAcknowledged(long skipped) {
+        skips.add(skipped);
+    }
+
+    /** Reads that begin from now on have to reflect the entry at this index. */
+    private void answered(long index) {
+        answeredUpTo = Math.max(answeredUpTo, index);
+    }
+
+    /** A linearizable read begins. What is returned takes its result. */
+    Consumer<Line> read(String member, Machine machine) {
+        long least = answeredUpTo;
+        int skipsBefore = skips.size();
+        return state -> {
+            world.tell(member, () -> "reads " + machine + " up to " + state);
+            state.all().stream()
+                    .filter(line -> skips.subList(0, skipsBefore).contains(line.index()))
+                    .forEach(line -> world.violation(member + " reads " + line + " after its skip was acknowledged"));
+            sights.add(new Sight(member, "answers a read before", machine, Math.max(least, state.index()) + 1, state));
+            answers.add(new Answer(member, "answered a read with", machine, state.index(), state.hash()));
+            answered(state.index());
+        };
+    }
+
+    /** The replica has applied all entries up to this index, and no more. */
+    void holds(String member, Machine machine, long index, Line state) {
+        sights.add(new Sight(member, "ends before", machine, index + 1, state));
+    }
+
+    /** The first state that was wrong; null: all were right. */
+    @Nullable
+    String wrongState() {
+        Set<List<Object>> judged = new HashSet<>();
+        for (Sight sight : sights) {
+            String wrong = judged.add(List.of(sight.machine, sight.index, sight.state.hash())) ? judge(sight) : null;
+            if (wrong != null) {
+                return sight.member + " " + sight.occasion + " index " + sight.index + " with a state of "
+                        + sight.machine + " that " + wrong;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String judge(Sight sight) {
+        Map<Long, Line> lines = new HashMap<>();
+        for (Line line : sight.state.all()) {
+            if (line.command() < 0) {
+                return "has half the effect of the command at index " + line.index();
+            }
+            if (log.undoneAt(line.index()) < sight.index) {
+                return "has " + line + ", which was skipped at index " + log.undoneAt(line.index());
+            }
+            if (refused.containsKey(line.command()) && log.undoneAt(line.index()) == CommittedLog.NEVER) {
+                return "has " + line + ", whose client was told " + refused.get(line.command());
+            }
+            lines.put(line.index(), line);
+        }
+        for (Map.Entry<Long, Command> due :
+                given(sight.machine).headMap(sight.index).entrySet()) {
+            Command command = due.getValue();
+            if (!lines.containsKey(due.getKey())
+                    && !command.isRejected()
+                    && log.undoneAt(due.getKey()) == CommittedLog.NEVER) {
+                return "lacks command " + command.id() + " at index " + due.getKey();
+            }
+            if (lines.containsKey(due.getKey())
+                    && command.follows() != 0
+                    && !acknowledged.contains(command.follows()) // else the stream had to go on
+                    && !lines.containsKey(indexes.get(command.follows()))) {
+                return "has command " + command.id() + ", but not the command before it in its stream";
+            }
+        }
+        return null;
+    }
+
+    /** The answers that this last state of a state machine contradicts, in words. */
+    List<String> revokedAnswers(Machine machine, Line last) {
+        Map<Long, Long> hashes = new HashMap<>(Map.of(Line.NONE.index(), Line.NONE.hash()));
+        last.all().forEach(line -> hashes.put(line.index(), line.hash()));
+        return answers.stream()
+                .filter(answer ->
+                        answer.machine == machine && !Long.valueOf(answer.hash).equals(hashes.get(answer.index)))
+                .map(answer -> answer.member + " " + answer.what + " index " + answer.index + ", "
+                        + (hashes.containsKey(answer.index) ? "whose result has changed" : "which is gone"))
+                .toList();
+    }
+
+    private SortedMap<Long, Command> given(Machine machine) {
+        return given.computeIfAbsent(machine, none -> new TreeMap<>());
+    }
+}

@@ -1,0 +1,176 @@
+package io.reactorraft.simulation.replicas;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Member;
+import io.reactorraft.RaftNode;
+import io.reactorraft.StateMachine;
+import io.reactorraft.VirtualNode;
+import io.reactorraft.testkit.SimulatedHost;
+import io.reactorraft.testkit.SimulatedWorld;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One member: its host, the program that is installed there, and the process that runs it. */
+final class Replica {
+    private final Member self;
+    private final Group group;
+    private final SimulatedWorld world;
+    private final Set<Machine> program = EnumSet.noneOf(Machine.class);
+    private final Map<Machine, Ledger> ledgers = new EnumMap<>(Machine.class);
+    private final Set<Long> corrected = new HashSet<>();
+    private SimulatedHost host;
+    private boolean isFounder = true;
+    private boolean isBeingReplaced;
+    private @Nullable RaftNode<?, ?> node;
+    private boolean hasEnded;
+    private boolean hasToldOfUndoneWrite;
+    private long snapshotWithoutApplication;
+
+    Replica(Member self, Group group) {
+        this.self = self;
+        this.group = group;
+        this.world = group.world();
+        this.host = world.newHost(self.id());
+    }
+
+    String id() {
+        return self.id();
+    }
+
+    SimulatedHost host() {
+        return host;
+    }
+
+    boolean isUp() {
+        return node != null && !hasEnded;
+    }
+
+    /** Whether its node has ended by itself, or was stopped, and waits for a restart. */
+    boolean hasEnded() {
+        return node != null && hasEnded;
+    }
+
+    RaftNode<?, ?> node() {
+        return Objects.requireNonNull(node, "the member is down");
+    }
+
+    /** The state machines of the running process. */
+    Map<Machine, Ledger> ledgers() {
+        return ledgers;
+    }
+
+    List<Alarm> alarms() {
+        return isUp() ? node().status().alarms() : List.of();
+    }
+
+    /** Whether one of its processes has shown the alarm {@code WRITE_UNDONE}, which lasts as long as the process. */
+    boolean hasToldOfUndoneWrite() {
+        return hasToldOfUndoneWrite
+                || (node != null && node.status().alarms().stream().anyMatch(Replica::tellsOfUndoneWrite));
+    }
+
+    static boolean tellsOfUndoneWrite(Alarm alarm) {
+        return alarm.kind() == Alarm.Kind.WRITE_UNDONE;
+    }
+
+    /** The next process has these state machines, too. */
+    void install(Set<Machine> machines) {
+        program.addAll(machines);
+    }
+
+    /** Restarts it with a program that can apply the command at this index. */
+    void restartCorrected(long index) {
+        crash();
+        corrected.add(index);
+        start();
+    }
+
+    boolean failsOn(Command command, long index) {
+        return command.failsOn().contains(id()) && !corrected.contains(index);
+    }
+
+    /** Whether its newest snapshot is from before it had the application's state machine. */
+    boolean hasSnapshotWithoutApplication() {
+        return ledgers.containsKey(Machine.APPLICATION)
+                && snapshotWithoutApplication > 0
+                && host.snapshotIndex() == snapshotWithoutApplication;
+    }
+
+    /** Starts a process, in place of the one that runs. */
+    void start() {
+        crash();
+        world.tell(id(), () -> "starts with " + program);
+        if (!ledgers.containsKey(Machine.APPLICATION)) {
+            snapshotWithoutApplication = host.snapshotIndex();
+        }
+        program.forEach(machine -> ledgers.put(machine, newLedger(machine)));
+        Map<String, StateMachine<?, ?>> parts = new TreeMap<>();
+        ledgers.entrySet().stream()
+                .filter(each -> each.getKey() != Machine.APPLICATION)
+                .forEach(part -> parts.put(part.getKey().partName(), part.getValue()));
+        Ledger own = ledgers.get(Machine.APPLICATION);
+        StateMachine<?, ?> application = own == null ? VirtualNode.electionOnly() : own;
+        List<String> others = group.founders().stream()
+                .filter(member -> !member.equals(self))
+                .map(Member::address)
+                .toList();
+        RaftNode<?, ?> started = host.boot(
+                self,
+                isFounder ? group.founders() : List.of(),
+                isFounder ? List.of() : others,
+                group.config(),
+                application,
+                parts);
+        node = started;
+        hasEnded = false;
+        started.closed().subscribe(ending -> hasEnded = true, this::failed);
+        started.start().subscribe(nothing -> {}, failure -> {}); // closed() tells why
+    }
+
+    private Ledger newLedger(Machine machine) {
+        return switch (machine) {
+            case APPLICATION -> new Ledger(this, group.oracle(), group.whenEmpty());
+            case FIRST_PART -> new Ledger.FirstPart(this, group.oracle());
+            case SECOND_PART -> new Ledger.SecondPart(this, group.oracle());
+        };
+    }
+
+    private void failed(Throwable why) {
+        hasEnded = true;
+        world.tell(id(), () -> "ends with " + why);
+        if (!SimulatedHost.isSnapshotFault(why) && !isBeingReplaced) {
+            world.violation(id() + " has ended without need: " + why);
+        }
+    }
+
+    void crash() {
+        if (node != null) {
+            world.tell(id(), () -> "crashes");
+            hasToldOfUndoneWrite = hasToldOfUndoneWrite();
+            node = null;
+            host.crash();
+        }
+    }
+
+    /** The group is asked to give up this member's disk, so its node may be refused and end. */
+    void expectReplacement() {
+        isBeingReplaced = true;
+    }
+
+    /** Starts it on an empty disk, from which it joins the group. */
+    void startEmpty() {
+        crash();
+        host = world.newHost(id());
+        snapshotWithoutApplication = 0;
+        isFounder = false;
+        isBeingReplaced = false;
+        start();
+    }
+}

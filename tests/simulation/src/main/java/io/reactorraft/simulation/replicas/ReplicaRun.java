@@ -1,0 +1,126 @@
+package io.reactorraft.simulation.replicas;
+
+import io.reactorraft.testkit.SimulatedWorld;
+import io.reactorraft.testkit.SimulationReport;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One seed. A group begins without a state machine of the application, and gains that and two parts by rolling restarts. Faults and
+ * commands that fail come before, during and after these upgrades.
+ */
+public final class ReplicaRun {
+    private final SimulatedWorld world;
+    private final Group group;
+    private final Clients clients;
+    private final Operator operator;
+    private final Faults faults;
+
+    /**
+     * How a run went.
+     *
+     * @param digest of all that happened: two runs of a seed have the same
+     * @param violation what must never have happened; null: nothing
+     */
+    public record Result(
+            long events,
+            long digest,
+            Map<Reached, Long> reached,
+            @Nullable String violation) {}
+
+    private ReplicaRun(SimulatedWorld world) {
+        this.world = world;
+        this.group = new Group(world);
+        Absences absences = new Absences(group);
+        this.clients = new Clients(group);
+        this.operator = new Operator(group, absences);
+        this.faults = new Faults(group, clients, operator, absences);
+    }
+
+    /** Runs the seed on the caller's thread. {@code story} is told every step; null: nobody is. */
+    public static Result run(long seed, @Nullable Consumer<String> story) {
+        ReplicaRun run = new ReplicaRun(new SimulatedWorld(seed, story));
+        run.play();
+        SimulationReport report = run.world.report(seed);
+        String wrongState = run.group.oracle().wrongState(); // it comes first: it may be the cause of the rest
+        return new Result(
+                report.events(),
+                report.digest(),
+                Map.copyOf(run.group.reached()),
+                wrongState == null ? report.violation() : wrongState);
+    }
+
+    private void play() {
+        boolean electsOnly = world.percent(55);
+        Set<Machine> first = electsOnly ? Set.of() : Set.of(Machine.FIRST_PART);
+        found(first);
+        group.count(electsOnly ? Reached.BEGAN_WITH_ELECTIONS_ONLY : Reached.BEGAN_WITH_A_PART_ONLY);
+        List<Machine> missing = new ArrayList<>(List.of(Machine.values()));
+        missing.removeAll(first);
+        while (!missing.isEmpty() && !world.hasEnded()) {
+            some(world.between(0, 1), faults::any);
+            group.replicas().stream().filter(replica -> world.percent(25)).forEach(faults::snapshot);
+            Set<Machine> added = EnumSet.noneOf(Machine.class);
+            do {
+                added.add(missing.remove((int) world.between(0, missing.size() - 1L)));
+            } while (!missing.isEmpty() && world.percent(50));
+            upgrade(added);
+            some(world.between(0, 1), faults::failingCommand);
+        }
+        List<Runnable> steps = new ArrayList<>(List.of(
+                faults::crash,
+                faults::partition,
+                faults::snapshotFault,
+                faults::failingCommand,
+                faults::any,
+                faults::any));
+        while (!steps.isEmpty() && !world.hasEnded()) {
+            steps.remove((int) world.between(0, steps.size() - 1L)).run();
+        }
+        faults.end();
+        new Ending(group, clients, operator).run();
+    }
+
+    private void found(Set<Machine> machines) {
+        group.replicas().forEach(replica -> replica.install(machines));
+        group.replicas().forEach(Replica::start);
+        if (!group.await(30_000, () -> group.leader().isPresent())) {
+            world.violation("the first members elect no leader");
+        }
+        clients.begin();
+        operator.begin();
+        faults.pass(world.between(0, 1_000));
+    }
+
+    /** Restarts one member after another, in any order, with a program that has these state machines, too. */
+    private void upgrade(Set<Machine> machines) {
+        List<Replica> waiting = new ArrayList<>(group.replicas());
+        while (!waiting.isEmpty()) {
+            faults.pass(world.between(0, 800));
+            Replica replica = waiting.remove((int) world.between(0, waiting.size() - 1L));
+            if (replica.isUp() && world.percent(50)) {
+                replica.node().stop().subscribe();
+                group.await(group.config().stopGrace().toMillis(), () -> !replica.isUp());
+            }
+            replica.install(machines);
+            replica.start();
+            if (world.percent(10)) {
+                faults.any();
+            }
+        }
+        group.count(Reached.ROLLING_RESTART);
+        some(world.percent(20) ? 1 : 0, faults::snapshotFault); // meets the first command
+        faults.pass(world.between(1_000, 3_000));
+    }
+
+    private static void some(long times, Runnable step) {
+        for (int i = 0; i < times; i++) {
+            step.run();
+        }
+    }
+}

@@ -1,0 +1,16 @@
+/**
+ * Simulates what the runtime does with state machines: commands that fail, {@code skip}, parts, and a group's first state machine.
+ *
+ * <pre>
+ *   ReplicaRun     one seed: the upgrades, the faults between them, and the end
+ *   Faults         one fault at a time
+ *   Clients        propose and read
+ *   Operator       reads alarms, and does what the manual says: skip, restart, replace
+ *   Group          the members, each a Replica whose state machines are Ledgers
+ *   Oracle         compares all states, results and reads with the CommittedLog
+ * </pre>
+ */
+@NullMarked
+package io.reactorraft.simulation.replicas;
+
+import org.jspecify.annotations.NullMarked;

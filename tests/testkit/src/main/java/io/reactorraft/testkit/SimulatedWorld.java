@@ -1,0 +1,111 @@
+package io.reactorraft.testkit;
+
+import io.reactorraft.proto.ConfState;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Virtual time, chance and a network, for simulations that bring their own programs, faults and checks. {@link SimulatedCluster} has all
+ * of these built in.
+ *
+ * <p>One thread. Nothing happens outside of {@link #step}. The same seed and the same calls give the same run.
+ */
+public final class SimulatedWorld {
+    private final VirtualTime time = new VirtualTime();
+    private final Dice dice;
+    private final Story story;
+    private final Safety safety;
+    private final SimulatedNetwork network;
+    private int disks;
+
+    /** {@code listener} is told every step; null: nobody is. */
+    public SimulatedWorld(long seed, @Nullable Consumer<String> listener) {
+        dice = new Dice(seed);
+        story = new Story(time, listener);
+        safety = new Safety(story, id -> new DurableLog(), id -> List.<ConfState>of());
+        safety.end(); // the paper's properties are the subject of SimulatedCluster
+        network = new SimulatedNetwork(time, dice.fork(1), safety, story);
+    }
+
+    /** A machine with an empty disk. It takes the place of an earlier machine of this id, which must have crashed. */
+    public SimulatedHost newHost(String id) {
+        Dice own = dice.fork(++disks + 1L);
+        return new SimulatedHost(id, new SimulatedDisk(id, disks, time, own, safety), network, own);
+    }
+
+    /** Nanoseconds since the run began. */
+    public long now() {
+        return time.now();
+    }
+
+    /** Runs the task later. */
+    public void after(long nanos, Runnable task) {
+        time.after(nanos, task);
+    }
+
+    /** Runs the next task that is due up to {@code limitNanos}. False if there is none, or the run has ended with a violation. */
+    public boolean step(long limitNanos) {
+        if (time.happened() > SimulatedGroup.MOST_EVENTS) {
+            violation("more than " + SimulatedGroup.MOST_EVENTS + " events happened: something goes in circles");
+        }
+        try {
+            return story.violation() == null && time.next(limitNanos);
+        } catch (RuntimeException | Error failure) { // no task of a node may throw
+            violation("a task failed: " + failure + Story.at(failure));
+            return false;
+        }
+    }
+
+    /** A random number from {@code low} to {@code high}, both included. */
+    public long between(long low, long high) {
+        return dice.between(low, high);
+    }
+
+    /** True this often in a hundred. */
+    public boolean percent(int chance) {
+        return dice.permille(10 * chance);
+    }
+
+    /** A random element. */
+    public <T> T oneOf(List<T> some) {
+        return dice.oneOf(some);
+    }
+
+    /** Nothing passes between these two members until {@link #heal}. */
+    public void cut(String one, String other) {
+        network.cut(one, other);
+        network.cut(other, one);
+    }
+
+    /** Undoes every {@link #cut}. */
+    public void heal() {
+        network.heal();
+    }
+
+    /** Whether the network may lose, delay, repeat and reorder messages from now on. */
+    public void roughWeather(boolean isRough) {
+        network.weather(isRough ? Weather.any(dice) : Weather.FAIR);
+    }
+
+    /** Tells the listener what has happened. */
+    public void tell(String who, Supplier<String> what) {
+        story.tell(who, 0, 0, what);
+    }
+
+    /** Ends the run. The first violation counts. */
+    public void violation(String what) {
+        story.fault(what);
+    }
+
+    /** How the run has gone so far. */
+    public SimulationReport report(long seed) {
+        return new SimulationReport(seed, time.happened(), story.digest(), story.counts(), story.violation());
+    }
+
+    /** Whether a violation has ended the run. */
+    public boolean hasEnded() {
+        return story.violation() != null;
+    }
+}
