@@ -28,8 +28,15 @@ public final class Tokens {
     private static final String HASH = "sha256:";
     private static final String CERTIFICATE = "cert:";
 
-    /** What is shown may be in quotes, for names with blanks. */
-    private static final Pattern LINE = Pattern.compile("(\"[^\"]+\"|\\S+)\\s+(\\S+)(?:\\s+(.+))?");
+    private static final String QUOTES = "\"'`\u00AB\u00BB\u2018-\u201F";
+
+    /** What is shown may be in quotes, for names with blanks. A blank may be of any width. */
+    private static final Pattern LINE = Pattern.compile(
+            "(\"[^\"]+\"|[%1$s]cert:[^%1$s]+[%1$s]|\\S+)\\s+(\\S+)(?:\\s+(.+))?".formatted(QUOTES),
+            Pattern.UNICODE_CHARACTER_CLASS | Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
+    private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("[\u00AB\u00BB\u2018-\u201F]");
 
     private final Path file;
     private final List<Entry> entries = new ArrayList<>();
@@ -49,9 +56,9 @@ public final class Tokens {
         int number = 0;
         for (String line : SavedText.read(file, MAX_BYTES).split("\r\n|\r|\n", -1)) {
             number++;
-            String text = line.strip();
+            String text = SettingText.clean(line);
             if (!text.isEmpty() && !text.startsWith("#")) {
-                tokens.add(number, text);
+                tokens.add(number, LINE.matcher(text).matches() ? text : line.strip());
             }
         }
         if (tokens.entries.isEmpty() && tokens.certificates.isEmpty()) {
@@ -66,10 +73,11 @@ public final class Tokens {
         if (role == null) {
             throw wrong(number, "the second word must be a role, read, write or admin");
         }
-        String shown = parts.group(1).replace("\"", "");
+        String written = parts.group(1).replace("\"", "");
+        String shown = cleaned(written);
         String name = parts.group(3);
         if (shown.toLowerCase(Locale.ROOT).startsWith(CERTIFICATE)) { // else it would be a token that anybody can guess
-            String commonName = shown.substring(CERTIFICATE.length());
+            String commonName = SettingText.clean(shown.substring(CERTIFICATE.length()));
             if (commonName.isBlank()) {
                 throw wrong(number, "cert: is followed by the common name of a certificate");
             }
@@ -78,10 +86,14 @@ public final class Tokens {
             }
             return;
         }
-        if (SettingText.clean(shown).isEmpty()) {
+        if (shown.isEmpty()) {
             throw wrong(number, "the token is empty");
         }
-        byte[] hash = shown.toLowerCase(Locale.ROOT).startsWith(HASH) ? hash(number, shown) : sha256(shown);
+        if (TYPOGRAPHIC_QUOTE.matcher(shown).find()) {
+            throw wrong(number, "the token has a quotation mark without a partner");
+        }
+        boolean hashed = shown.toLowerCase(Locale.ROOT).startsWith(HASH);
+        byte[] hash = hashed ? hash(number, shown) : sha256(shown);
         if (MessageDigest.isEqual(hash, sha256(""))) {
             throw wrong(number, "this is the hash of an empty token");
         }
@@ -91,11 +103,20 @@ public final class Tokens {
         if (shown.length() < SHORTEST_GOOD_TOKEN) {
             weakLines.add(number);
         }
-        entries.add(new Entry(hash, new Caller(name == null ? EnumNames.of(role) + " of line " + number : name, role)));
+        Caller caller = new Caller(name == null ? EnumNames.of(role) + " of line " + number : name, role);
+        entries.add(new Entry(hash, caller));
+        if (!hashed && !written.equals(shown)) { // earlier versions took single quotes for a part of the token, and clients may send them
+            entries.add(new Entry(sha256(written), caller));
+        }
+    }
+
+    /** A token without the quotes and the invisible characters that come with it from a page or a message. */
+    public static String cleaned(String pasted) {
+        return SettingText.clean(INVISIBLE.matcher(pasted).replaceAll(""));
     }
 
     private byte[] hash(int number, String shown) {
-        String digits = shown.substring(HASH.length());
+        String digits = SettingText.clean(shown.substring(HASH.length()));
         if (!digits.matches("[0-9a-fA-F]{64}")) {
             throw wrong(number, "sha256: is followed by 64 hexadecimal digits");
         }

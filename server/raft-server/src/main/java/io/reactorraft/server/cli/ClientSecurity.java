@@ -4,6 +4,7 @@ import io.reactorraft.rsocket.CertificateNames;
 import io.reactorraft.rsocket.Credentials;
 import io.reactorraft.rsocket.TlsFailure;
 import io.reactorraft.server.SavedText;
+import io.reactorraft.server.access.Tokens;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -42,11 +43,8 @@ record ClientSecurity(@Nullable String authorization, SSLContext tls) {
     }
 
     private static String token(Path file) {
-        String token = SavedText.read(file, MAX_TOKEN_BYTES)
-                .lines()
-                .findFirst()
-                .orElse("")
-                .strip();
+        String token = Tokens.cleaned(
+                SavedText.read(file, MAX_TOKEN_BYTES).lines().findFirst().orElse(""));
         if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c < 0x7F)) {
             throw new IllegalArgumentException("--token-file " + file + ": the first line is no token");
         }

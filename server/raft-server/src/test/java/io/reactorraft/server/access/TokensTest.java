@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TokensTest {
 
@@ -54,6 +55,41 @@ class TokensTest {
         assertThat(tokens.ofCertificate("alice")).isEqualTo(new Caller("alice", Role.READ));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'s3cret' write Ann",
+                "`s3cret` write Ann",
+                "\u201Cs3cret\u201D write Ann",
+                "\u2018s3cret\u2019 write Ann",
+                "s3cret\u200B write Ann",
+                "s3\u00ADcret write Ann",
+                "s3cret\u00A0write\u00A0Ann\u200B",
+                "\u200B# pasted\n\u201Cs3cret write Ann\u201D"
+            })
+    void aTokenIsReadAsItIsPasted(String line) throws IOException {
+        Caller caller = read(line).ofToken("s3cret");
+
+        assertThat(caller).extracting(Caller::name, Caller::role).containsExactly("Ann", Role.WRITE);
+    }
+
+    @Test
+    void aClientThatSendsTheSingleQuotesStillComesIn() throws IOException {
+        assertThat(read("'s3cret' write").ofToken("'s3cret'")).isNotNull();
+    }
+
+    @Test
+    void quotesMakeNoTokenOfACertificateOrAHash() throws IOException {
+        String hash = "'" + Tokens.hashed("s3cret") + "'";
+        Tokens tokens = read("'cert:alice' admin\n\u201Ccert:Bob Miller\u201D read\n" + hash + " read");
+
+        assertThat(tokens.ofCertificate("alice")).isNotNull();
+        assertThat(tokens.ofCertificate("Bob Miller")).isNotNull();
+        assertThat(tokens.ofToken("s3cret")).isNotNull();
+        assertThat(tokens.ofToken("'cert:alice'")).isNull();
+        assertThat(tokens.ofToken(hash)).isNull();
+    }
+
     @Test
     void aHashStandsForItsToken() throws IOException {
         Tokens tokens = read(Tokens.hashed("open sesame!") + " admin Ali");
@@ -75,6 +111,7 @@ class TokensTest {
                 "sha256:12 read | :1: sha256: is followed by 64",
                 "s3cret read;s3cret write | :2: the token has a line already",
                 "cert:s3cret read;cert:s3cret read | :2: the certificate has a line already",
+                "\u201Cs3cret read | :1: the token has a quotation mark without a partner",
                 "# nobody | lets nobody in",
                 "s3cret read;\"\" admin | :2: the token is empty",
                 "'' admin | :1: the token is empty",
