@@ -10,7 +10,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +30,7 @@ class StartScriptTest {
     Path directory;
 
     private final List<Integer> ports = FreePorts.find(2);
+    private Path javaHome = Path.of(System.getProperty("java.home"));
 
     /** With a large heap, Java has other pointers, and needs another archive. */
     @ParameterizedTest
@@ -36,23 +39,88 @@ class StartScriptTest {
         String options = "JAVA_OPTS=" + heap + " -Xlog:class+load";
         Path jar = install("programs");
         try (ServerProcess first = serve(options)) {
-            long end = System.nanoTime() + SOON.toNanos();
-            while (!hasArchive() && System.nanoTime() < end) {
-                ServerProcess.pause();
-            }
-            assertThat(hasArchive())
-                    .as(Files.readString(cache().resolve("last.log")))
-                    .isTrue();
+            awaitArchive();
             stop(first);
         }
         try (ServerProcess second = serve(options)) {
             assertThat(second.outLines()).anyMatch(line -> line.contains(FROM_ARCHIVE));
             stop(second);
         }
+        Path archive = archive().orElseThrow();
+        byte[] whole = Files.readAllBytes(archive);
+        byte[] damaged = whole.clone();
+        Arrays.fill(damaged, 1 << 16, damaged.length, (byte) 0);
+        assertThat(archive.toFile().setWritable(true)).isTrue();
+        Files.write(archive, damaged);
+        assertStartsWithoutArchive(options);
+        Files.write(archive, whole);
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
-        try (ServerProcess third = run(List.of(options), "--version")) {
-            assertThat(third.awaitExit(SOON)).as(third.everything()).isZero();
-            assertThat(third.outLines()).isNotEmpty().noneMatch(line -> line.contains(FROM_ARCHIVE));
+        assertStartsWithoutArchive(options);
+    }
+
+    private void assertStartsWithoutArchive(String options) {
+        try (ServerProcess ran = run(List.of(options), "--version")) {
+            assertThat(ran.awaitExit(SOON)).as(ran.everything()).isZero();
+            assertThat(ran.outLines()).isNotEmpty().noneMatch(line -> line.contains(FROM_ARCHIVE));
+        }
+    }
+
+    @Test
+    void java25MakesAnArchiveThatFitsCompactHeaders() throws IOException {
+        install("programs");
+        javaHome = NewerJava.home();
+        String options = "JAVA_OPTS=-XX:+UseCompactObjectHeaders -Xlog:class+load";
+        try (ServerProcess first = serve(options)) {
+            awaitArchive();
+            stop(first);
+        }
+        try (ServerProcess second = run(List.of(options), "--version")) {
+            assertThat(second.awaitExit(SOON)).as(second.everything()).isZero();
+            assertThat(second.outLines()).anyMatch(line -> line.contains(FROM_ARCHIVE));
+        }
+    }
+
+    @Test
+    void anArchiveOfTheUserLeavesOursOut() throws IOException {
+        install("programs");
+        javaHome = NewerJava.home();
+        try (ServerProcess ran = run(List.of("JDK_JAVA_OPTIONS=-XX:AOTCache=none.aot"), "serve", "--help")) {
+            assertThat(ran.awaitExit(SOON)).as(ran.everything()).isZero();
+            assertThat(cache()).doesNotExist();
+        }
+    }
+
+    /** {@code /proc} stands for a disk without an inode: root may write there, and can make no file. */
+    @Test
+    void aCacheThatTakesNoFilesIsLeftOut() throws IOException {
+        install("programs");
+        Files.createSymbolicLink(cache(), Path.of("/proc/self/task"));
+        try (ServerProcess ran = run(List.of(), "serve", "--help")) {
+            assertThat(ran.awaitExit(SOON)).as(ran.everything()).isZero();
+            assertThat(ran.errLines()).isEmpty();
+        } finally {
+            Files.delete(cache());
+        }
+    }
+
+    @Test
+    void aWarningOfJavaIsNoPartOfTheResult() throws IOException {
+        install("programs");
+        String warns = "JAVA_OPTS=-XX:+UseSerialGC -Xmx64m -XX:NewSize=32m -XX:MaxNewSize=16m";
+        try (ServerProcess ran = run(List.of(warns), "--version")) {
+            assertThat(ran.awaitExit(SOON)).as(ran.everything()).isZero();
+            assertThat(ran.outLines()).singleElement().asString().startsWith("raft-server ");
+            assertThat(ran.errLines()).anyMatch(line -> line.contains("[warning]"));
+        }
+    }
+
+    @Test
+    void aMemberWhoseJarIsOverwrittenEnds() throws IOException {
+        Path jar = install("programs");
+        try (ServerProcess member = serve("JAVA_OPTS=-Xshare:auto -XX:TieredStopAtLevel=1")) {
+            Files.write(jar, new byte[1 << 20]);
+            assertThat(member.awaitExit(SOON)).as(member.everything()).isEqualTo(1);
+            assertThat(member.errLines()).anyMatch(line -> line.contains("the jar was overwritten"));
         }
     }
 
@@ -105,7 +173,7 @@ class StartScriptTest {
     }
 
     private ServerProcess run(List<String> variables, String... arguments) {
-        List<String> command = new ArrayList<>(List.of("env", "JAVA_HOME=" + System.getProperty("java.home")));
+        List<String> command = new ArrayList<>(List.of("env", "JAVA_HOME=" + javaHome));
         command.add("CACHE_DIRECTORY=" + cache());
         command.addAll(variables);
         command.add(directory.resolve("link").toString());
@@ -119,9 +187,18 @@ class StartScriptTest {
         assertThat(member.awaitExit(SOON)).as(member.everything()).isZero();
     }
 
-    private boolean hasArchive() throws IOException {
+    private void awaitArchive() throws IOException {
+        long end = System.nanoTime() + SOON.toNanos();
+        while (archive().isEmpty() && System.nanoTime() < end) {
+            ServerProcess.pause();
+        }
+        assertThat(archive()).as(Files.readString(cache().resolve("last.log"))).isPresent();
+    }
+
+    private Optional<Path> archive() throws IOException {
         try (Stream<Path> files = Files.list(cache())) {
-            return files.anyMatch(file -> file.getFileName().toString().startsWith("classes-"));
+            return files.filter(file -> file.getFileName().toString().startsWith("classes-"))
+                    .findAny();
         }
     }
 

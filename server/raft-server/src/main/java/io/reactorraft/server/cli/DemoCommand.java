@@ -51,12 +51,13 @@ final class DemoCommand extends Subcommand implements Callable<Integer> {
                 "--http-port " + httpPort + " leaves no " + nodes + " ports from there to " + HostPort.MAX_PORT);
         Logging.forDemo();
         Sinks.Empty<Void> asked = Sinks.empty();
-        Signals.handle(asked::tryEmitEmpty, asked::tryEmitEmpty);
+        StopGuard guard = StopGuard.start(asked::tryEmitEmpty, root.err);
+        Signals.handle(guard::stop, guard::stop);
         try (DemoFolder folder = accepted(() -> DemoFolder.open(dataDir, nodes))) {
             List<Server> servers = folder.configs(httpPort).stream()
                     .map(config -> new Server(config, RaftServer.version()))
                     .toList();
-            return run(servers, folder, asked.asMono());
+            return guard.exitCode(run(servers, folder, asked.asMono()));
         }
     }
 

@@ -76,9 +76,11 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
         }
         HeapGuard.start();
         Sinks.Empty<Void> asked = Sinks.empty();
-        Signals.handle(asked::tryEmitEmpty, () -> LOG.info("SIGHUP is ignored: SIGTERM stops this member"));
+        StopGuard guard = StopGuard.start(asked::tryEmitEmpty, root.err);
+        Signals.handle(guard::stop, () -> LOG.info("SIGHUP is ignored: SIGTERM stops this member"));
         MemberFile started = MemberFile.of(config.id(), config.clusterId(), config.initialCluster());
-        return run(new Server(config, RaftServer.version()), () -> started.write(config.dataDir()), asked.asMono());
+        Server server = new Server(config, RaftServer.version());
+        return guard.exitCode(run(server, () -> started.write(config.dataDir()), asked.asMono()));
     }
 
     /**
