@@ -22,8 +22,7 @@ public final class Durations {
 
     /** Reads a duration. Any other text is an {@link IllegalArgumentException}, which shows it and says what to write. */
     public static Duration parse(String text) {
-        String word = SettingText.word(text);
-        Duration duration = word.startsWith("p") ? iso(text, word) : sum(text, word);
+        Duration duration = read(text);
         if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(LONGEST) > 0) {
             throw SettingText.refused(text, "is not between 1ms and 24h");
         }
@@ -31,6 +30,16 @@ public final class Durations {
             throw SettingText.refused(text, "is not a whole number of milliseconds");
         }
         return duration;
+    }
+
+    /** As {@link #parse}, for a wait that may be none. Zero needs no unit. */
+    public static Duration parseOrZero(String text) {
+        return SettingText.word(text).matches("0+") || read(text).isZero() ? Duration.ZERO : parse(text);
+    }
+
+    private static Duration read(String text) {
+        String word = SettingText.word(text);
+        return word.startsWith("p") ? iso(text, word) : sum(text, word);
     }
 
     private static Duration iso(String text, String word) {

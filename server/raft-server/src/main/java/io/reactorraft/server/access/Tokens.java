@@ -105,7 +105,10 @@ public final class Tokens {
         }
         Caller caller = new Caller(name == null ? EnumNames.of(role) + " of line " + number : name, role);
         entries.add(new Entry(hash, caller));
-        if (!hashed && !written.equals(shown)) { // earlier versions took single quotes for a part of the token, and clients may send them
+        if (!hashed
+                && !written.equals(
+                        shown)) { // earlier versions took single quotes for a part of the token, and clients may send
+            // them
             entries.add(new Entry(sha256(written), caller));
         }
     }

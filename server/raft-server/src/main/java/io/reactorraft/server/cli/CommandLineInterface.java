@@ -55,6 +55,10 @@ public final class CommandLineInterface {
      * @param out where results go. Where it is a {@link java.io.FileOutputStream}, a write that fails is an exit code
      */
     public static int run(String[] arguments, Map<String, String> environment, OutputStream out, PrintStream err) {
+        return execute(LockCommand.withEndOfFlags(arguments), environment, out, err);
+    }
+
+    private static int execute(String[] arguments, Map<String, String> environment, OutputStream out, PrintStream err) {
         for (String each : arguments) {
             if (each.indexOf(UNREADABLE) >= 0 && !isUtf8()) {
                 err.println("raft-server: '" + each

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * next time. Blocks: for the main thread.
  */
 final class Endpoints {
+
+    /** Ends the message about a change without an answer. */
+    static final String MAY_HAVE_BEEN_MADE = "; the change may have been made";
 
     private static final Duration CONNECT = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -58,6 +62,7 @@ final class Endpoints {
 
     private final List<URI> members;
     private final Duration timeout;
+    private final AtomicInteger answeredLast;
     private int next;
     private String silence = "";
     private boolean refused;
@@ -66,6 +71,7 @@ final class Endpoints {
 
     Endpoints(ClientOptions options) {
         this.timeout = options.timeout;
+        this.answeredLast = new AtomicInteger();
         this.security = ClientSecurity.of(options);
         this.client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -80,6 +86,25 @@ final class Endpoints {
         if (members.isEmpty()) {
             throw new RequestFailedException(ExitCode.USAGE, "--endpoints names no member");
         }
+    }
+
+    private Endpoints(Endpoints original) {
+        this.members = original.members;
+        this.timeout = original.timeout;
+        this.security = original.security;
+        this.client = original.client;
+        this.answeredLast = original.answeredLast;
+        this.next = answeredLast.get();
+    }
+
+    /** For another thread. Reads no file again, and begins with the member that last answered this object or one of its copies. */
+    Endpoints copy() {
+        return new Endpoints(this);
+    }
+
+    /** Has the next request begin with another member. */
+    void passOver() {
+        next = (next + 1) % members.size();
     }
 
     /** Names as Docker Compose makes them. Java's client asks no such host. */
@@ -188,6 +213,7 @@ final class Endpoints {
                 begun = System.nanoTime();
                 HttpResponse<T> answer = answer(request, member, longer(part(request, left(deadline)), refusal), body);
                 if (answer.statusCode() < 300) {
+                    answeredLast.set(next);
                     return answer;
                 }
                 byte[] why = body.bytes().apply(answer.body());
@@ -213,7 +239,7 @@ final class Endpoints {
             if (last.exitCode() == ExitCode.UNKNOWN) {
                 unknown = last;
             }
-            next = (next + 1) % members.size();
+            passOver();
             if (++tried % members.size() == 0) {
                 pause(PAUSE);
             }
@@ -332,8 +358,7 @@ final class Endpoints {
         }
         String why = reason(lost) + (speaksTlsPerhaps(member, lost) ? "; if it speaks TLS, write https://" : "");
         return request.changes()
-                ? new RequestFailedException(
-                        ExitCode.UNKNOWN, member + " did not answer: " + why + "; the change may have been made")
+                ? new RequestFailedException(ExitCode.UNKNOWN, member + " did not answer: " + why + MAY_HAVE_BEEN_MADE)
                 : new RequestFailedException(ExitCode.NOT_APPLIED, member + " did not answer: " + why);
     }
 

@@ -31,6 +31,9 @@ final class ExitCode {
     /** A change may have been made. */
     static final int UNKNOWN = 6;
 
+    /** {@code lock} was refused, and has run nothing. Its command could exit with 1 itself; {@code env} and {@code timeout} do the same. */
+    static final int LOCK_REFUSED = 125;
+
     private static final Map<Class<?>, String> FILE_TROUBLE = Map.of(
             NoSuchFileException.class, "there is no such file or folder",
             AccessDeniedException.class, "this user has no permission to use it",

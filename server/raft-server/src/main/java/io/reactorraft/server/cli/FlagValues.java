@@ -155,6 +155,14 @@ final class FlagValues {
         }
     }
 
+    /** A time that may be zero. */
+    static final class TimeOrZero implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return read(text, Durations::parseOrZero);
+        }
+    }
+
     /** A number of bytes with or without a unit. */
     static final class Size implements ITypeConverter<Long> {
         @Override

@@ -1,14 +1,17 @@
 package io.reactorraft.server.cli;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.reactorraft.server.SettingText;
+import io.reactorraft.server.job.CannotRunException;
+import io.reactorraft.server.job.Job;
+import io.reactorraft.server.job.Signal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,83 +22,104 @@ import picocli.CommandLine.Parameters;
         description = "Waits for a lock, runs a command under it, and exits as the command did.",
         footer = {
             "",
-            "The command finds the fencing number of its lock in RAFT_FENCING_TOKEN. It is ended if the lock is lost;"
-                    + " the exit code is 6 then, and 5 if the lock was not to be had.",
-            "Example: raft-server lock nightly-backup --wait=1m -- ./backup.sh"
+            "The command finds the fencing token of its lock in RAFT_FENCING_TOKEN. The lock is kept until all processes"
+                    + " of the command have ended. They are ended if the lock is lost.",
+            "Exit: 5 the lock was not acquired; 6 it was lost; 125 the cluster refused; 126, 127 the command cannot be"
+                    + " run.",
+            "Example: raft-server lock nightly-backup --hold-at-least=5m -- ./backup.sh"
         })
 final class LockCommand extends ClientCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The lock.")
     private String name = "";
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND", description = "The command, behind --.")
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            description = "The command. All words after its first are its own.")
     private List<String> command = List.of();
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "How long to wait for the lock. Default: as long as it takes.")
+            converter = FlagValues.TimeOrZero.class,
+            description = "How long to wait for the lock; 0s: only if it is free. Default: as long as it takes, or 0s"
+                    + " with --hold-at-least.")
     private @Nullable Duration wait;
 
+    @Option(
+            names = "--hold-at-least",
+            paramLabel = "TIME",
+            converter = FlagValues.TimeOrZero.class,
+            description =
+                    "Keeps the lock so long, even if the command ends sooner. So a job that cron starts on several"
+                            + " hosts runs once.")
+    private @Nullable Duration least;
+
+    /** Puts {@code --} before the command of a {@code lock}, so that no flag of the command is taken for ours. */
+    static String[] withEndOfFlags(String[] arguments) {
+        if (arguments.length == 0 || !arguments[0].equals("lock")) {
+            return arguments;
+        }
+        Map<String, OptionSpec> flags =
+                CommandSpec.forAnnotatedObject(new LockCommand()).optionsMap();
+        boolean named = false;
+        int at = 1;
+        while (at < arguments.length && !arguments[at].equals("--")) {
+            if (arguments[at].matches("(?s)-[^0-9].*")) {
+                at += flags.containsKey(arguments[at]) ? 2 : 1; // each of them has a value
+            } else if (named) {
+                List<String> all = new ArrayList<>(List.of(arguments));
+                all.add(at, "--");
+                return all.toArray(String[]::new);
+            } else {
+                named = true;
+                at++;
+            }
+        }
+        return arguments;
+    }
+
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        try (LockSession session = open()) {
-            return run(session, take(session));
+    public Integer call() throws InterruptedException {
+        for (String segment : name.split("/", -1)) {
+            if (segment.equals(".") || segment.equals("..")) { // members of earlier versions accept these
+                throw wrongUsage("the name of a lock must not have the segment '" + segment
+                        + "': curl and proxies rewrite such paths, and would name another lock");
+            }
+        }
+        try (LockClaim claim = new LockClaim(client, name, this::tell)) {
+            Job.Starter starter = Job.prepare();
+            SignalInbox signals = new SignalInbox();
+            Signals.pass(signals::post);
+            LockClaim.Grant grant;
+            try {
+                grant = claim.await(wait == null && least != null ? Duration.ZERO : wait);
+            } catch (RequestFailedException failed) {
+                Signal signal = signals.stopInterrupting();
+                if (signal == null) {
+                    throw failed;
+                }
+                return signal.exitCode();
+            }
+            Signal signal = signals.stopInterrupting();
+            return signal == null ? run(starter, grant, signals) : signal.exitCode();
         }
     }
 
-    private LockSession open() throws IOException {
+    private int run(Job.Starter starter, LockClaim.Grant grant, SignalInbox signals) throws InterruptedException {
+        Job job;
         try {
-            return LockSession.open(
-                    client, host() + " " + ProcessHandle.current().pid());
-        } catch (RequestFailedException failed) {
-            throw notRun(failed);
+            job = starter.start(command, Map.of("RAFT_FENCING_TOKEN", Long.toString(grant.fence())));
+        } catch (CannotRunException failed) {
+            throw new RequestFailedException(failed.exitCode(), String.valueOf(failed.getMessage()));
         }
+        return new GuardedJob(job, grant.session(), SettingText.shown(name), signals, this::tell)
+                .await(least == null ? Duration.ZERO : least);
     }
 
-    private long take(LockSession session) throws IOException {
-        OptionalLong fence;
-        try {
-            fence = session.take(name, wait);
-        } catch (RequestFailedException failed) {
-            throw notRun(failed);
-        }
-        return fence.orElseThrow(() -> new RequestFailedException(
-                ExitCode.NOT_APPLIED, "somebody else has the lock '" + name + "', and the command was not run"));
-    }
-
-    /** Whatever became of the session, which ends now: nothing was done under it. */
-    private static RequestFailedException notRun(RequestFailedException failed) {
-        boolean passes =
-                failed.exitCode() == ExitCode.UNKNOWN || failed.problem().equals("session-ended");
-        return passes
-                ? new RequestFailedException(ExitCode.NOT_APPLIED, failed.getMessage() + "; the command was not run")
-                : failed;
-    }
-
-    private int run(LockSession session, long fence) throws InterruptedException {
-        if (!session.isTrusted()) { // this process stood still while it waited
-            throw new RequestFailedException(
-                    ExitCode.NOT_APPLIED, "the lock '" + name + "' was lost at once; the command was not run");
-        }
-        GuardedProcess process = new GuardedProcess();
-        CompletableFuture<String> ended = session.lost().thenApply(why -> {
-            process.end();
-            return why;
-        });
-        int code = process.run(command, fence);
-        if (session.lost().isDone()) {
-            throw new RequestFailedException(
-                    ExitCode.UNKNOWN, "the lock '" + name + "' was lost, and the command was ended: " + ended.join());
-        }
-        return code;
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException nameless) {
-            return "unnamed";
-        }
+    private void tell(String notice) {
+        root.err.println(spec.qualifiedName() + ": " + notice);
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.server.cli;
 
+import io.reactorraft.server.job.Signal;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
@@ -37,10 +38,18 @@ final class Signals {
         Map.of("TERM", received, "INT", received, "HUP", hangUp).forEach(Signals::handle);
     }
 
-    /** Has those that ask a process to end, or to read its files anew, go to {@code to} by their names, each time. */
-    static void pass(Consumer<String> to) {
-        for (String name : List.of("TERM", "INT", "HUP")) {
-            handle(name, () -> to.accept(name));
+    /** Has the signals by which others would end this process go to {@code to}, each time. */
+    static void pass(Consumer<Signal> to) {
+        for (String name : List.of("TERM", "INT", "HUP", "USR1", "USR2", "ALRM", "ABRT")) {
+            try {
+                Class<?> type = Class.forName("sun.misc.Signal");
+                Object named = type.getConstructor(String.class).newInstance(name);
+                Signal signal =
+                        new Signal(name, (Integer) type.getMethod("getNumber").invoke(named));
+                handle(name, () -> to.accept(signal));
+            } catch (ReflectiveOperationException unknown) {
+                LOG.debug("This system has no SIG{}", name, unknown);
+            }
         }
     }
 

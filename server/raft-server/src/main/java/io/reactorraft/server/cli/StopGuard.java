@@ -84,7 +84,8 @@ final class StopGuard {
         Duration limit = overwritten ? LIMIT_WITHOUT_JAR : LIMIT;
         boolean late = stoppingNanos >= limit.toNanos();
         if (late && !overwritten) {
-            err.println("raft-server: the stop was not done within " + limit.toSeconds() + " s, so this process ends now");
+            err.println(
+                    "raft-server: the stop was not done within " + limit.toSeconds() + " s, so this process ends now");
         }
         return late;
     }

@@ -94,7 +94,7 @@ class DocumentedCommandsTest {
     void everyFlagAndVariableExists() throws IOException {
         Set<String> flags = new TreeSet<>();
         addFlags(root, flags);
-        Set<String> variables = new TreeSet<>(Set.of("RAFT_", "RAFT_FENCING_TOKEN"));
+        Set<String> variables = new TreeSet<>(Set.of("RAFT_", "RAFT_FENCING_TOKEN", "RAFT_LOCK_JOBS"));
         flags.forEach(flag -> variables.add(LayeredDefaults.variable(flag.replaceFirst("^--?", ""))));
         for (String code : code()) {
             if (code.startsWith("--")

@@ -31,6 +31,13 @@ class DurationsTest {
     })
     void areANumberAndAUnit(String text, Duration expected) {
         assertThat(Durations.parse(text)).isEqualTo(expected);
+        assertThat(Durations.parseOrZero(text)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "0s", "0 ms", "0.0h", "PT0S", "'0s'\r"})
+    void aWaitMayBeZero(String text) {
+        assertThat(Durations.parseOrZero(text)).isZero();
     }
 
     @ParameterizedTest
