@@ -10,7 +10,8 @@ import java.lang.annotation.Target;
  * The method runs only on the instance that leads. On a class, it holds for all methods that other classes can call.
  *
  * <p>With a name, as in {@code @LeaderOnly("invoices")}, the instance is meant that has the leadership of this name. So the jobs of an
- * application are spread over its instances. This needs the library {@code reactor-raft-coordination}.
+ * application are spread over its instances. This needs the library {@code reactor-raft-coordination}. The name may have placeholders
+ * and expressions, as in {@code @LeaderOnly("sync-${region}")}.
  *
  * <p>Elsewhere a call does nothing: it returns null, an empty {@code Optional}, or a publisher that completes empty. So it
  * suits {@code @Scheduled} methods, of which one instance then does the work.

@@ -28,7 +28,18 @@ final class GroupLeadership implements RequiredLeadership {
     @Override
     public @Nullable UnaryOperator<Flux<Object>> untilLoss() {
         Leadership now = leadership.get().current();
-        return now.leading() ? work -> work.takeUntilOther(lossOf(now.term())) : null;
+        long term = now.term();
+        return now.leading()
+                ? work -> work.takeUntilOther(lossOf(term)).takeUntilOther(lossByStatus(leadership.get(), term))
+                : null;
+    }
+
+    /** Completes once the leadership of this term is over, even if the thread that shows the changes is busy. */
+    static Mono<Void> lossByStatus(RaftLeadership leadership, long term) {
+        return OwnThreads.afterLoss(() -> {
+            Leadership now = leadership.current();
+            return !leads(now, term) && !isBefore(now, term);
+        });
     }
 
     private Mono<Leadership> lossOf(long term) {

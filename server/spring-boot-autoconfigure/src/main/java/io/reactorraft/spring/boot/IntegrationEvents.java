@@ -7,13 +7,12 @@ import io.reactorraft.spring.RaftLeadership;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 
-/** Repeats the events of leadership as those of Spring Integration. The role is the id of the group. */
-final class IntegrationEvents {
+/** Publishes the events of leadership as those of Spring Integration. The role is the id of the group. */
+final class IntegrationEvents implements ApplicationEventPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(IntegrationEvents.class);
 
     private final ApplicationEventPublisher events;
@@ -43,13 +42,12 @@ final class IntegrationEvents {
         };
     }
 
-    @EventListener
-    void granted(LeadershipGranted granted) {
-        events.publishEvent(new OnGrantedEvent(this, context, role));
-    }
-
-    @EventListener
-    void revoked(LeadershipRevoked revoked) {
-        events.publishEvent(new OnRevokedEvent(this, context, role));
+    @Override
+    public void publishEvent(Object event) {
+        if (event instanceof LeadershipGranted) {
+            events.publishEvent(new OnGrantedEvent(this, context, role));
+        } else if (event instanceof LeadershipRevoked) {
+            events.publishEvent(new OnRevokedEvent(this, context, role));
+        }
     }
 }

@@ -34,7 +34,7 @@ final class JobLeadership implements NamedLeaderships.Candidate {
     /** The leadership from a grant until its loss. {@code over} completes on the thread that loses it, which waits for subscribers. */
     private record Term(Grant grant, Sinks.Empty<Void> over) {
 
-        /** The work is cancelled on that thread. Its caller is told elsewhere, since other leaderships wait for the thread. */
+        /** The work is cancelled on that thread. Its caller is told elsewhere, since other calls wait for the thread. */
         Flux<Object> guard(Flux<Object> work) {
             return Flux.defer(() -> {
                 Disposable.Swap cancelling = Disposables.swap();
@@ -50,7 +50,8 @@ final class JobLeadership implements NamedLeaderships.Candidate {
      * Does nothing yet.
      *
      * @param instance the id of this one
-     * @param told is given true when this instance begins to lead, and then false when it ceases to; must not block
+     * @param told is given true when this instance begins to lead, and then false when it ceases to; may block only for false,
+     *     and the leadership is given back after that
      */
     JobLeadership(String name, Election election, String instance, Consumer<Boolean> told) {
         this.told = told;
@@ -110,7 +111,10 @@ final class JobLeadership implements NamedLeaderships.Candidate {
     @Override
     public @Nullable UnaryOperator<Flux<Object>> untilLoss() {
         Term now = current();
-        return now == null ? null : now::guard;
+        // The second watch is for a call whose cancel waits behind the slow cancel of another call.
+        return now == null
+                ? null
+                : work -> now.guard(work).takeUntilOther(OwnThreads.afterLoss(() -> !now.equals(current())));
     }
 
     /** By this instance's own clock, too: a process that stood still may not know yet that its time is over. */

@@ -13,6 +13,7 @@ import reactor.util.context.ContextView;
 final class LeaderCalls {
     private final ThreadLocal<Boolean> inside;
     private final Sinks.Empty<Void> closing = Sinks.empty();
+    private final Sinks.Empty<Void> overdue = Sinks.empty();
     private final Sinks.Empty<Void> idle = Sinks.empty();
     private int running;
     private boolean closed;
@@ -36,7 +37,7 @@ final class LeaderCalls {
     }
 
     private synchronized boolean begin(boolean isPart) {
-        if (closed && !isPart) {
+        if (closed && (!isPart || running == 0)) { // after the last call, the leadership is being given up
             return false;
         }
         running++;
@@ -77,8 +78,22 @@ final class LeaderCalls {
         return closing.asMono();
     }
 
-    /** Takes no more calls. Completes once the last one has ended. */
-    Mono<Void> close() {
+    /** Completes when the shutdown waits no longer. Every publisher ends then. */
+    Mono<Void> overdue() {
+        return overdue.asMono();
+    }
+
+    void cancelPublishers() {
+        overdue.tryEmitEmpty();
+    }
+
+    /** Completes once no more calls are taken and the last call has ended. */
+    Mono<Void> ended() {
+        return idle.asMono();
+    }
+
+    /** Takes no more calls. */
+    void close() {
         boolean isIdle;
         synchronized (this) {
             closed = true;
@@ -88,6 +103,5 @@ final class LeaderCalls {
         if (isIdle) {
             idle.tryEmitEmpty();
         }
-        return idle.asMono();
     }
 }

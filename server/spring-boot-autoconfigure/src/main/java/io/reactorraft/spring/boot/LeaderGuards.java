@@ -2,22 +2,18 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
 /** The leaderships that {@link LeaderOnly} methods need, and the calls that run under each. This instance stands for those with a name. */
 final class LeaderGuards {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderGuards.class);
-
+    private final LeadershipNames names;
     private final Supplier<@Nullable NamedLeaderships> library;
     private final Guard group;
     private final Map<String, Guard> named = new ConcurrentHashMap<>();
@@ -30,16 +26,24 @@ final class LeaderGuards {
     }
 
     /** {@code candidate}: null for the leadership of the group. */
-    record Guard(RequiredLeadership leadership, LeaderCalls calls, NamedLeaderships.@Nullable Candidate candidate) {}
+    record Guard(RequiredLeadership leadership, LeaderCalls calls, NamedLeaderships.@Nullable Candidate candidate) {
+
+        /** Work that has lost its leadership holds nobody up. */
+        Mono<Void> callsEnded() {
+            return leadership.isHeld() ? calls.ended() : Mono.empty();
+        }
+    }
 
     /** @param library for leaderships with a name; null: the application does not have it */
-    LeaderGuards(RequiredLeadership group, Supplier<@Nullable NamedLeaderships> library) {
+    LeaderGuards(RequiredLeadership group, LeadershipNames names, Supplier<@Nullable NamedLeaderships> library) {
+        this.names = names;
         this.library = library;
         this.group = new Guard(group, new LeaderCalls(), null);
     }
 
-    /** An empty name stands for the group. */
-    Guard of(String name) {
+    /** For the text in the annotation. An empty name stands for the group. */
+    Guard of(String text) {
+        String name = names.of(text);
         Guard known = name.isEmpty() ? group : named.get(name);
         return known == null ? add(name) : known;
     }
@@ -73,6 +77,9 @@ final class LeaderGuards {
         if (state == State.STANDING && added.candidate != null) {
             added.candidate.stand();
         }
+        if (state == State.LEFT) {
+            added.calls.close();
+        }
         return added;
     }
 
@@ -89,23 +96,36 @@ final class LeaderGuards {
     }
 
     /**
-     * Takes no more calls. Completes once those have ended that still have their leadership, or after the limit, and then gives up all
-     * leaderships with a name. What a call calls itself goes on until then.
+     * Takes no more calls, and gives each leadership with a name up once its own calls have ended.
+     *
+     * @return completes once the calls under the leadership of the group have ended
      */
-    Mono<Void> leave(Duration limit) {
-        boolean isInside = group.calls.isInside(Context.empty());
-        List<Mono<Void>> running = new ArrayList<>();
+    Mono<Void> close() {
+        synchronized (this) {
+            state = State.LEFT;
+        }
         for (Guard guard : all()) {
-            // Work that has lost its leadership holds nobody up, nor does work that itself closes the application.
-            boolean isAwaited = !isInside && guard.leadership.isHeld();
-            Mono<Void> ended = guard.calls.close();
-            if (isAwaited) {
-                running.add(ended);
+            guard.calls.close();
+            NamedLeaderships.Candidate candidate = guard.candidate;
+            if (candidate != null) {
+                guard.callsEnded().doFinally(signal -> candidate.withdraw()).subscribe();
             }
         }
-        return Mono.when(running)
-                .timeout(limit, Mono.fromRunnable(() -> warn(limit)))
-                .then(Mono.fromRunnable(this::withdraw));
+        return group.callsEnded();
+    }
+
+    /** After {@link #close}: completes once the calls under all leaderships have ended. */
+    Mono<Void> callsEnded() {
+        return Mono.when(all().stream().map(Guard::callsEnded).toList());
+    }
+
+    /** Whether this thread runs a call. */
+    boolean isInsideACall() {
+        return group.calls.isInside(Context.empty());
+    }
+
+    void cancelPublishers() {
+        all().forEach(guard -> guard.calls.cancelPublishers());
     }
 
     private synchronized List<Guard> all() {
@@ -123,17 +143,5 @@ final class LeaderGuards {
             }
         }
         return found;
-    }
-
-    private synchronized void withdraw() {
-        state = State.LEFT;
-        candidates().forEach(NamedLeaderships.Candidate::withdraw);
-    }
-
-    private static void warn(Duration limit) {
-        LOG.warn(
-                "A @LeaderOnly method still runs after {}. Leadership is handed over all the same, so another instance may"
-                        + " run it, too. reactor-raft.leader-only.stop-timeout gives it more time",
-                limit);
     }
 }

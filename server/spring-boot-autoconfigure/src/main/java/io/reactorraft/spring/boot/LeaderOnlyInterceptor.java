@@ -97,7 +97,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             return Flux.empty();
         }
         Flux<Object> guarded = untilLoss.apply(Flux.from(publisher(calls, work)));
-        return (mayBeEndless && !isPart ? guarded.takeUntilOther(calls.closing()) : guarded)
+        Mono<Void> shutdown = mayBeEndless && !isPart ? calls.closing() : calls.overdue();
+        return guarded.takeUntilOther(OwnThreads.after(shutdown))
                 .doFinally(signal -> calls.end())
                 .contextWrite(inner -> inner.put(LeaderCalls.class, true));
     }

@@ -16,6 +16,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -31,6 +32,7 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     private final transient LeaderOnlyMethods methods = new LeaderOnlyMethods();
     private transient @Nullable LeaderGuards guards;
     private transient @Nullable ConfigurableListableBeanFactory beans;
+    private transient @Nullable EarlyProxies early;
     private transient boolean isStarted;
 
     LeaderOnlyProcessor() {
@@ -43,8 +45,10 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     public void setBeanFactory(BeanFactory factory) {
         super.setBeanFactory(factory);
         beans = factory instanceof ConfigurableListableBeanFactory all ? all : null;
+        early = beans == null ? null : new EarlyProxies(beans);
         LeaderGuards created = new LeaderGuards(
                 new GroupLeadership(() -> factory.getBean(RaftLeadership.class)),
+                new LeadershipNames(beans == null ? text -> text : new EmbeddedValueResolver(beans)),
                 () -> factory.getBeanProvider(NamedLeaderships.class).getIfAvailable());
         guards = created;
         advisor = new DefaultPointcutAdvisor(methods, new LeaderOnlyInterceptor(methods, created));
@@ -60,8 +64,28 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
         return methods.areIn(type) && super.isEligible(type);
     }
 
+    /** Beans that refer to each other get each other before they are ready. */
+    @Override
+    public Object getEarlyBeanReference(Object bean, String name) {
+        if (early == null || !methods.areIn(AopUtils.getTargetClass(bean))) {
+            return bean;
+        }
+        Object guarded = guard(bean, name);
+        early.add(name, guarded);
+        return guarded;
+    }
+
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        Object proxy = early == null ? null : early.of(bean, name);
+        Object guarded = proxy == null ? guard(bean, name) : proxy;
+        if (isStarted && !(bean instanceof AopInfrastructureBean)) {
+            requireNames(AopUtils.getTargetClass(guarded));
+        }
+        return guarded;
+    }
+
+    private Object guard(Object bean, String name) {
         Object guarded;
         try {
             guarded = super.postProcessAfterInitialization(bean, name);
@@ -75,9 +99,6 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
         }
         if (!(bean instanceof AopInfrastructureBean)) {
             requireGuard(guarded, name);
-            if (isStarted) {
-                requireNames(AopUtils.getTargetClass(guarded));
-            }
         }
         return guarded;
     }

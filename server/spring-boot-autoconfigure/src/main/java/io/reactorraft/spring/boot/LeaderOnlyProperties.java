@@ -7,7 +7,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * How methods with {@link io.reactorraft.spring.LeaderOnly} end.
  *
- * @param stopTimeout How long a shutdown waits for running @LeaderOnly methods before it hands leadership over. Keep it below
+ * @param stopTimeout How long a shutdown waits for running @LeaderOnly methods before other beans stop. Keep it below
  *     spring.lifecycle.timeout-per-shutdown-phase.
  */
 @ConfigurationProperties("reactor-raft.leader-only")

@@ -36,6 +36,7 @@ final class LeadershipEvents implements SmartLifecycle, DisposableBean {
     private final ApplicationEventPublisher events;
     private final Sinks.Empty<Void> done = Sinks.empty();
     private final Disposable.Swap telling = Disposables.swap();
+    private final Disposable.Swap watching = Disposables.swap();
     private volatile boolean running;
     private @Nullable Leadership granted;
 
@@ -48,33 +49,47 @@ final class LeadershipEvents implements SmartLifecycle, DisposableBean {
     @Override
     public void start() {
         running = true;
-        Scheduler thread = Schedulers.newSingle(task -> {
-            Thread created = new Thread(task, "raft-events");
-            created.setDaemon(true);
-            return created;
-        });
+        Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-events"));
         telling.update(streams.untilTheEnd(leadership.changes())
                 .publishOn(thread, 1)
-                .doOnNext(this::tell)
+                .doOnNext(change -> tell(change, thread))
                 .doFinally(signal -> {
                     running = false;
+                    watching.update(null);
                     done.tryEmitEmpty();
                     thread.dispose();
                 })
                 .subscribe(change -> {}, error -> LOG.error("Leadership is no longer published as events", error)));
     }
 
-    private void tell(Leadership now) {
+    private void tell(Leadership now, Scheduler thread) {
         Leadership before = granted;
         if (before != null && (!now.leading() || now.term() != before.term())) {
-            granted = null;
-            publish(new LeadershipRevoked(now));
+            watching.update(null);
+            revoke(now);
         }
         if (granted == null && now.leading()) {
             granted = now;
+            watch(now, thread);
             publish(new LeadershipGranted(now));
         }
         publish(new LeadershipChanged(now));
+    }
+
+    /** The changes come on the node's signal thread, which the application may keep busy. */
+    private void watch(Leadership begun, Scheduler thread) {
+        watching.update(GroupLeadership.lossByStatus(leadership, begun.term())
+                .publishOn(thread)
+                .subscribe(nothing -> {}, ended -> LOG.debug("Leadership is watched no longer", ended), () -> {
+                    if (begun.equals(granted)) {
+                        revoke(leadership.current());
+                    }
+                }));
+    }
+
+    private void revoke(Leadership now) {
+        granted = null;
+        publish(new LeadershipRevoked(now));
     }
 
     private void publish(Object event) {

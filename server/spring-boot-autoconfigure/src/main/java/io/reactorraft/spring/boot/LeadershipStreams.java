@@ -1,11 +1,7 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.Leadership;
-import io.reactorraft.RaftNode;
 import io.reactorraft.Role;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -40,29 +36,7 @@ final class LeadershipStreams {
                 : new Leadership(seen.groupId(), seen.term(), Role.FOLLOWER, null);
     }
 
-    /** A node whose streams of leadership, and whose leader-only work, end with these. */
-    RaftNode<?, ?> of(RaftNode<?, ?> node) {
-        return (RaftNode<?, ?>) Proxy.newProxyInstance(
-                RaftNode.class.getClassLoader(),
-                new Class<?>[] {RaftNode.class},
-                (proxy, method, arguments) -> call(node, proxy, method, arguments));
-    }
-
-    @SuppressWarnings("unchecked")
-    private @Nullable Object call(RaftNode<?, ?> node, Object proxy, Method method, Object @Nullable [] arguments)
-            throws Throwable {
-        if (method.getName().equals("equals")) {
-            return arguments != null && proxy == arguments[0];
-        }
-        try {
-            Object result = method.invoke(node, arguments);
-            return switch (method.getName()) {
-                case "leadership" -> untilTheEnd((Flux<Leadership>) result);
-                case "whileLeader" -> ((Flux<?>) result).takeUntilOther(ended.asMono());
-                default -> result;
-            };
-        } catch (InvocationTargetException failed) {
-            throw failed.getTargetException();
-        }
+    Mono<Void> ended() {
+        return ended.asMono();
     }
 }

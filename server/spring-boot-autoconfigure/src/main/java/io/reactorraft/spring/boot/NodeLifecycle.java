@@ -22,26 +22,16 @@ final class NodeLifecycle implements SmartLifecycle {
 
     private final RaftNode<?, ?> node;
     private final NodeRunner runner;
+    private final Shutdown shutdown;
     private final Leaving leaving;
     private final boolean waits;
     private volatile boolean running;
 
-    /**
-     * What has to end before another member leads.
-     *
-     * @param limit how long running methods may take
-     */
-    record Leaving(LeaderGuards guards, LeadershipStreams streams, LeadershipEvents events, Duration limit) {
-
-        Mono<Void> run() {
-            return guards.leave(limit).then(Mono.fromRunnable(streams::end)).then(events.told());
-        }
-    }
-
     /** {@code waits}: whether the start of the context waits until the node has started. */
-    NodeLifecycle(RaftNode<?, ?> node, NodeRunner runner, Leaving leaving, boolean waits) {
+    NodeLifecycle(RaftNode<?, ?> node, NodeRunner runner, Shutdown shutdown, Leaving leaving, boolean waits) {
         this.node = node;
         this.runner = runner;
+        this.shutdown = shutdown;
         this.leaving = leaving;
         this.waits = waits;
     }
@@ -53,9 +43,9 @@ final class NodeLifecycle implements SmartLifecycle {
         if (waits) {
             runner.awaitOpened();
         }
-        leaving.guards.stand();
+        leaving.guards().stand();
         if (node.status().leadership().leading()) { // at once, as in tests: then no job should miss its first run
-            leaving.guards
+            leaving.guards()
                     .decided()
                     .timeout(FIRST_DECISIONS, Mono.empty())
                     .onErrorComplete()
@@ -72,14 +62,17 @@ final class NodeLifecycle implements SmartLifecycle {
     @Override
     public void stop(Runnable callback) {
         running = false;
-        runner.leave();
-        leaving.run()
-                .then(Mono.defer(
-                        () -> node.status().leadership().leading() ? Handover.toBestVoter(node) : Mono.empty()))
+        shutdown.begin();
+        Mono<Void> handover = Mono.defer(
+                        () -> node.status().leadership().leading() ? Handover.toBestVoter(node) : Mono.empty())
+                .doOnError(error -> LOG.info("Leadership is handed over when the node stops: {}", error.getMessage()))
+                .onErrorComplete()
+                .then();
+        shutdown.beforeNodeStops(leaving::awaitLastCalls);
+        leaving.begin(handover)
+                .onErrorComplete() // is logged there
                 .doFinally(signal -> callback.run())
-                .subscribe(
-                        led -> {},
-                        error -> LOG.info("Leadership is handed over when the node stops: {}", error.getMessage()));
+                .subscribe();
     }
 
     @Override

@@ -18,7 +18,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>A thread keeps the process alive meanwhile, as that of a web server does.
  *
- * <p>Nothing is opened while the context is built: builds that only process or train an application end before it starts.
+ * <p>Only an {@link EarlyStart} opens the node while the context is built: builds that only process or train an application end before it starts.
  */
 final class NodeRunner implements SmartLifecycle, DisposableBean {
     /** Those that have started, of all contexts of this process. */
@@ -31,6 +31,7 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
     private final Consumer<@Nullable Throwable> endedByItself;
     private @Nullable Mono<Void> opened;
     private volatile boolean hasOpened;
+    private volatile boolean inItsPhase;
     private volatile boolean pastItsPhase;
     private volatile boolean stopped;
     private volatile @Nullable String ended;
@@ -70,14 +71,45 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
 
     @Override
     public void start() {
-        if (opened == null) {
-            Mono<Void> result = node.start().doOnSuccess(nothing -> opened()).cache();
-            opened = result;
+        inItsPhase = true;
+        open();
+    }
+
+    /** Opens the node, unless that was done before. The result tells whether the node has started, and needs no subscriber. */
+    synchronized Mono<Void> open() {
+        Mono<Void> result = opened;
+        if (result == null) {
+            Mono<Void> begun = node.start().doOnSuccess(nothing -> opened()).cache();
+            opened = begun;
             if (timeouts.keepsAlive()) {
-                new Thread(this::keepAlive, "raft-keep-alive").start();
+                Thread thread = new Thread(this::keepAlive, "raft-keep-alive");
+                thread.setDaemon(false); // the caller may be a daemon
+                thread.start();
             }
-            asLibrary(() -> result.subscribe(nothing -> {}, error -> {})); // awaitOpened tells of the error
+            asLibrary(() -> begun.subscribe(nothing -> {}, error -> {})); // awaitOpened tells of the error
+            return begun;
         }
+        return result;
+    }
+
+    /** Whether the context still makes its beans, and so has not started the node. */
+    boolean isBeforeItsPhase() {
+        return !inItsPhase;
+    }
+
+    /** Opens the node, and completes once the group has a leader. Fails with the reason, after the time that the start may take. */
+    Mono<Void> openAndAwaitGroup() {
+        return Mono.defer(this::open).then(node.ready()).timeout(timeouts.start(), Mono.error(this::noGroup));
+    }
+
+    private InvalidRaftPropertyException noGroup() {
+        Object reason =
+                new NodeHealth(node, this).report().details().getOrDefault("reason", "the node has not caught up");
+        return new InvalidRaftPropertyException(
+                "reactor-raft.start-timeout",
+                "a bean has waited for the group for " + timeouts.start() + " while it was made: " + reason,
+                "Start the other members at the same time, or let the bean wait after the start, in an ApplicationRunner.",
+                null);
     }
 
     private void opened() {
@@ -125,12 +157,7 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
     /** Waits until the node has started. That needs no other member. */
     void awaitOpened() {
         requireNotStopped();
-        start();
-        Mono<Void> result = opened;
-        if (result == null) {
-            throw new IllegalStateException("the node was not opened");
-        }
-        Boolean inTime = result.thenReturn(true)
+        Boolean inTime = open().thenReturn(true)
                 .timeout(timeouts.start(), Mono.just(false))
                 .block();
         if (!Boolean.TRUE.equals(inTime)) {
@@ -174,11 +201,6 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
         return hasOpened ? null : "the node starts, and reads its log back";
     }
 
-    /** The application begins to stop. The node goes on until {@link #end}. */
-    void leave() {
-        shutdown.begin();
-    }
-
     /** Ends the node. Never fails. */
     Mono<Void> end() {
         shutdown.begin();
@@ -211,7 +233,7 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
 
     @Override
     public boolean isRunning() {
-        return opened != null && !pastItsPhase && !stopped;
+        return inItsPhase && !pastItsPhase && !stopped;
     }
 
     @Override

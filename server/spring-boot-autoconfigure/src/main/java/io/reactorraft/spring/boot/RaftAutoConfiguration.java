@@ -9,6 +9,8 @@ import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spring.RaftLeadership;
+import java.time.Duration;
+import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -24,6 +26,7 @@ import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Makes the application a member of a Raft group: a {@link RaftNode} that starts and stops with it. */
 @AutoConfiguration
@@ -65,14 +68,24 @@ public class RaftAutoConfiguration {
             RaftConfig config,
             ObjectProvider<StateMachine<?, ?>> stateMachine,
             ObjectProvider<RaftNodeBuilderCustomizer> customizers,
-            LeadershipStreams streams,
+            InjectedNode injected,
             Environment environment) {
         NodePlace place = NodePlace.of(properties, environment, () -> NodePlace.hostName(System.getenv()));
-        return streams.of(new NodeAssembly(properties, place)
+        return injected.of(new NodeAssembly(properties, place)
                 .build(
                         config,
                         stateMachine.getIfAvailable(),
                         builder -> customizers.orderedStream().forEach(customizer -> customizer.customize(builder))));
+    }
+
+    @Bean
+    InjectedNode raftInjectedNode(LeadershipStreams streams, EarlyStart early) {
+        return new InjectedNode(streams, early);
+    }
+
+    @Bean
+    EarlyStart raftEarlyStart(ObjectProvider<NodeRunner> runner) {
+        return new EarlyStart(SingletonSupplier.of(runner::getObject));
     }
 
     @Bean
@@ -141,16 +154,19 @@ public class RaftAutoConfiguration {
 
     @Bean
     NodeLifecycle raftNodeLifecycle(
-            RaftNode<?, ?> node, NodeRunner runner, NodeLifecycle.Leaving leaving, ApplicationContext context) {
-        return new NodeLifecycle(node, runner, leaving, !NodeReadiness.waitsIn(context));
+            RaftNode<?, ?> node, NodeRunner runner, Shutdown shutdown, Leaving leaving, ApplicationContext context) {
+        return new NodeLifecycle(node, runner, shutdown, leaving, !NodeReadiness.waitsIn(context));
     }
 
     @Bean
-    NodeLifecycle.Leaving raftNodeLeaving(
+    Leaving raftNodeLeaving(
             LeaderOnlyProcessor leaderOnly,
             LeadershipStreams streams,
-            LeadershipEvents events,
-            LeaderOnlyProperties properties) {
-        return new NodeLifecycle.Leaving(leaderOnly.guards(), streams, events, properties.stopTimeout());
+            List<LeadershipEvents> events,
+            LeaderOnlyProperties properties,
+            RaftConfig config) {
+        Duration limit = properties.stopTimeout();
+        Duration lastLimit = limit.compareTo(config.stopGrace()) < 0 ? limit : config.stopGrace();
+        return new Leaving(leaderOnly.guards(), streams, events, limit, lastLimit);
     }
 }

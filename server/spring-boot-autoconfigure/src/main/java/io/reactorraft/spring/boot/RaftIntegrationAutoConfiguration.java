@@ -12,12 +12,16 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 /** Tells listeners of Spring Integration's leader election as well. */
 @AutoConfiguration(after = RaftAutoConfiguration.class)
 @ConditionalOnClass(OnGrantedEvent.class)
-@ConditionalOnBean({RaftNode.class, RaftLeadership.class})
+@ConditionalOnBean({RaftNode.class, RaftLeadership.class, LeadershipStreams.class})
 public class RaftIntegrationAutoConfiguration {
 
+    /** On a thread of their own, so that endpoints do not go on while a listener of the application is busy. */
     @Bean
-    IntegrationEvents raftIntegrationEvents(
-            RaftNode<?, ?> node, RaftLeadership leadership, ApplicationEventPublisher events) {
-        return new IntegrationEvents(node, leadership, events);
+    LeadershipEvents raftIntegrationEvents(
+            RaftNode<?, ?> node,
+            RaftLeadership leadership,
+            LeadershipStreams streams,
+            ApplicationEventPublisher events) {
+        return new LeadershipEvents(leadership, streams, new IntegrationEvents(node, leadership, events));
     }
 }

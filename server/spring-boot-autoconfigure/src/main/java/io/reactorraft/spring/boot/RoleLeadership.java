@@ -1,6 +1,9 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -9,12 +12,11 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
-import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
  * The leadership for a role of Spring Integration, whose listeners start and stop the endpoints of the role. They may block, and are told one
- * thing at a time. If this instance gives the leadership up itself, they have returned before another one can have it.
+ * thing at a time, on a thread of the role's own. If this instance gives the leadership up itself, they have returned before another one can have it.
  */
 final class RoleLeadership implements Context {
     private static final Logger LOG = LoggerFactory.getLogger(RoleLeadership.class);
@@ -22,14 +24,31 @@ final class RoleLeadership implements Context {
     private final String role;
     private final JobLeadership leadership;
     private final ApplicationEventPublisher events;
-    private final Scheduler.Worker listeners = Schedulers.boundedElastic().createWorker();
+    private final ExecutorService listeners;
+    private volatile boolean
+            isWithdrawing; // then the endpoints have stopped, and their thread must not wait for itself
     private @Nullable Boolean told; // whether it leads, as the listeners know it; null: they know nothing
 
     RoleLeadership(String role, String instance, Coordination coordination, ApplicationEventPublisher events) {
         this.role = role;
         this.events = events;
-        this.leadership =
-                new JobLeadership(role, coordination.leadership(role), instance, leads -> next(() -> tell(leads)));
+        this.listeners = Executors.newSingleThreadExecutor(OwnThreads.named("raft-role-" + role));
+        this.leadership = new JobLeadership(role, coordination.leadership(role), instance, this::changed);
+    }
+
+    /** The leadership is given back when this returns, so a loss waits until the endpoints have stopped. */
+    private void changed(boolean leads) {
+        CompletableFuture<Void> heard = new CompletableFuture<>();
+        boolean isQueued = next(() -> {
+            try {
+                tell(leads && !listeners.isShutdown() && isLeader());
+            } finally {
+                heard.complete(null);
+            }
+        });
+        if (isQueued && !leads && !isWithdrawing && !Schedulers.isInNonBlockingThread()) {
+            heard.join();
+        }
     }
 
     /** Endpoints that have started by themselves are stopped first. */
@@ -43,18 +62,27 @@ final class RoleLeadership implements Context {
     /** Stops the endpoints, then lets others lead, then calls back. */
     void leave(Runnable callback) {
         next(() -> {
-            tell(false);
-            leadership.withdraw();
+            listeners.shutdown();
+            withdraw();
             callback.run();
-            listeners.dispose();
         });
     }
 
-    private void next(Runnable task) {
+    private void withdraw() {
+        tell(false);
+        isWithdrawing = true;
+        leadership.withdraw();
+        isWithdrawing = false;
+    }
+
+    /** Whether the task will run. */
+    private boolean next(Runnable task) {
         try {
-            listeners.schedule(task);
+            listeners.execute(task);
+            return true;
         } catch (RejectedExecutionException left) {
             LOG.debug("The listeners of role '{}' have heard of its end already", role);
+            return false;
         }
     }
 
@@ -78,9 +106,10 @@ final class RoleLeadership implements Context {
     @Override
     public void yield() {
         next(() -> {
-            tell(false);
-            leadership.withdraw();
-            leadership.stand();
+            withdraw();
+            if (!listeners.isShutdown()) {
+                leadership.stand();
+            }
         });
     }
 

@@ -39,7 +39,7 @@ final class Shutdown {
         lastWork.add(work);
     }
 
-    /** Runs all that work side by side. Never fails. */
+    /** Begins all that work on the subscribing thread, which closes the context. Never fails. */
     Mono<Void> runLastWork() {
         return Flux.fromIterable(lastWork)
                 .flatMap(work -> Mono.defer(work)

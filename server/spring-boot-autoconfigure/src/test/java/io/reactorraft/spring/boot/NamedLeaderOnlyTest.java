@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.spring.LeaderOnly;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Flux;
@@ -150,6 +153,45 @@ class NamedLeaderOnlyTest {
                     .verify(SOON);
             target.stream.assertCancelled(1);
         });
+    }
+
+    static class Regional {
+        @LeaderOnly("sync-${region}")
+        String sync() {
+            return "synced";
+        }
+
+        @LeaderOnly("#{'${region}'.toUpperCase()}")
+        void shout() {}
+
+        @LeaderOnly("${job:mail}")
+        void mail() {}
+    }
+
+    @Test
+    void aNameMayHavePlaceholdersAndExpressions() {
+        runner.withBean(Regional.class)
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new MapPropertySource("file", Map.of("region", "east "))))
+                .run(context -> {
+                    assertThat(seats).containsOnlyKeys("sync-east", "EAST", "mail");
+                    assertThat(context.getBean(Regional.class).sync()).isNull();
+                    seat("sync-east").give();
+                    assertThat(context.getBean(Regional.class).sync()).isEqualTo("synced");
+                });
+    }
+
+    @Test
+    void aPlaceholderWithoutAValueIsRefused() {
+        ApplicationContextRunner lenient = runner.withBean(Regional.class);
+        for (ApplicationContextRunner each :
+                List.of(lenient, lenient.withBean(PropertySourcesPlaceholderConfigurer.class))) {
+            each.run(context -> assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("@LeaderOnly(")
+                    .hasMessageContaining("placeholder"));
+        }
     }
 
     @Lazy

@@ -56,7 +56,7 @@ class ProtectedEndpointTest {
     @EnableAutoConfiguration
     static class Application {}
 
-    /** The bean that the page shows. */
+    /** The beans that the page shows. */
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     static class Protected {
@@ -70,6 +70,15 @@ class ProtectedEndpointTest {
                             .hasRole("OPERATOR"))
                     .httpBasic(Customizer.withDefaults())
                     .csrf(ServerHttpSecurity.CsrfSpec::disable)
+                    .build();
+        }
+
+        @Bean
+        @Order(2)
+        SecurityWebFilterChain application(ServerHttpSecurity http) {
+            return http.authorizeExchange(all -> all.anyExchange().authenticated())
+                    .httpBasic(Customizer.withDefaults())
+                    .formLogin(Customizer.withDefaults())
                     .build();
         }
     }
@@ -151,6 +160,9 @@ class ProtectedEndpointTest {
         try (ConfigurableApplicationContext application =
                 start(Protected.class, "--management.server.port=0", "--management.server.address=127.0.0.1")) {
             assertThat(get(application, "local.server.port", true)).isEqualTo(404);
+            assertThat(status(request(application, "local.server.port", "/orders", false)))
+                    .as("the rest of the application")
+                    .isEqualTo(401);
             assertThat(get(application, "local.management.port", false)).isEqualTo(401);
             assertThat(post(application, "local.management.port", "application/json", true))
                     .isEqualTo(200);

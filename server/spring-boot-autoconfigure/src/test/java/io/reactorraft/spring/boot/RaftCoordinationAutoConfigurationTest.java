@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mockito.Mockito;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -127,6 +128,23 @@ class RaftCoordinationAutoConfigurationTest {
             assertThatExceptionOfType(RaftException.Stopped.class)
                     .isThrownBy(() -> Mono.fromFuture(server.work).block(SOON));
         });
+    }
+
+    /** Only a member with a coordination ends the sessions of dead instances. */
+    @Test
+    void aMemberTakesPartThoughNoBeanNeedsTheCoordinationAndBeansAreLazy() {
+        TestMember.application()
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .run(context -> {
+                    assertThat(context.getBeanFactory().containsSingleton("raftCoordination"))
+                            .isTrue();
+                    assertThat(context.getBean(Coordination.class)
+                                    .instances()
+                                    .filter(all -> !all.isEmpty())
+                                    .blockFirst(SOON))
+                            .containsExactly("n1");
+                });
     }
 
     @Test

@@ -6,6 +6,8 @@ import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.testkit.TestRaft;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.util.ClassUtils;
@@ -17,11 +19,23 @@ public class TestRaftAutoConfiguration {
     private static final String NODE = "testRaftNode";
 
     private static final String COORDINATION = "io.reactorraft.coordination.Coordination";
+    private static final String COORDINATION_START = "raftCoordinationStart";
 
     /** Removes the application's own definition of a node, where it has one. */
     @Bean
     static OnlyNode onlyTestRaftNode() {
         return new OnlyNode(NODE);
+    }
+
+    /** No instance dies in a test, and the heartbeats of a coordination that nobody uses would take the failures that the test orders. */
+    @Bean
+    static BeanFactoryPostProcessor testRaftCoordinationOnDemand() {
+        return beans -> {
+            if (beans instanceof BeanDefinitionRegistry registry
+                    && registry.containsBeanDefinition(COORDINATION_START)) {
+                registry.removeBeanDefinition(COORDINATION_START);
+            }
+        };
     }
 
     /** The container closes it, after the starter has stopped the node. */

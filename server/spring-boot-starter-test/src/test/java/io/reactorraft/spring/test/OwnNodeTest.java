@@ -7,6 +7,7 @@ import io.reactorraft.testkit.TestRaft;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
@@ -36,5 +37,12 @@ class OwnNodeTest {
         assertThat(node.status().leadership().leading()).isTrue();
         raft.moveLeadershipTo("n2");
         assertThat(node.status().leadership().leaderId()).isEqualTo("n2");
+    }
+
+    /** Its heartbeats would take the failures that a test orders. */
+    @Test
+    void aCoordinationThatNobodyUsesIsNotMade(@Autowired ConfigurableListableBeanFactory beans) {
+        assertThat(beans.containsBeanDefinition("raftCoordination")).isTrue();
+        assertThat(beans.containsSingleton("raftCoordination")).isFalse();
     }
 }
