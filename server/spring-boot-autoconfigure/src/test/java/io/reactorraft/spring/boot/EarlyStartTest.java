@@ -29,7 +29,8 @@ import reactor.core.publisher.Mono;
 /** Beans that wait for the group while they are made. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EarlyStartTest {
-    private static final List<Consumer<BeanFactory>> LOCK_AND_HOLD = List.of(EarlyStartTest::lock, EarlyStartTest::hold);
+    private static final List<Consumer<BeanFactory>> LOCK_AND_HOLD =
+            List.of(EarlyStartTest::lock, EarlyStartTest::hold);
 
     @TempDir
     Path directory;
