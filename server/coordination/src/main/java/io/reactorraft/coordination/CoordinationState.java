@@ -308,7 +308,7 @@ final class CoordinationState implements ServedState {
             entries = entries.without(key);
             host.nextNumber();
         }
-        changed();
+        listeners.forEach(each -> each.entryChanged(put.getKey()));
         return done(numbers.latest());
     }
 

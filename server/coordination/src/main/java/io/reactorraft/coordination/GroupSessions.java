@@ -3,7 +3,6 @@ package io.reactorraft.coordination;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Command;
-import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.serving.ClientSessions;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +56,11 @@ final class GroupSessions implements ClientSessions {
 
     @Override
     public Mono<Answer> open(String client, Duration time) {
+        return open(client, time, 0);
+    }
+
+    @Override
+    public Mono<Answer> open(String client, Duration time, long caller) {
         if (client.isEmpty() || client.length() > MAX_NAME) {
             throw new IllegalArgumentException(
                     "the name of a client has 1 to " + MAX_NAME + " characters, got " + client.length());
@@ -66,7 +70,12 @@ final class GroupSessions implements ClientSessions {
             throw new IllegalArgumentException("a session lasts " + Limits.MIN_CLIENT_SESSION_MILLIS / 1_000 + " s to "
                     + Limits.MAX_SESSION_MILLIS / 60_000 + " min without a heartbeat, got " + millis + " ms");
         }
-        return propose(Commands.openForClient(client, millis));
+        return propose(Commands.openForClient(client, millis, caller));
+    }
+
+    @Override
+    public Mono<Session> session(long session, Consistency consistency) {
+        return ClientAnswers.session(group, session, consistency);
     }
 
     @Override
@@ -102,11 +111,10 @@ final class GroupSessions implements ClientSessions {
     }
 
     private Mono<Answer> takeIfFree(Request request) {
-        return propose(Commands.acquire(request, true))
-                .map(answer -> answer.outcome() == Outcome.OVER ? new Answer(Outcome.TAKEN, 0) : answer);
+        return propose(Commands.acquire(request, true));
     }
 
-    /** A client may have used one number for two names, and then has the other one. */
+    /** Under version 1 of the rules, a client may have used one number for two names, and then has the other one. */
     private Mono<Answer> checked(Request request, Answer told) {
         if (told.outcome() != Outcome.DONE) {
             return Mono.just(told);
@@ -165,22 +173,11 @@ final class GroupSessions implements ClientSessions {
     private Mono<Answer> propose(Command command) {
         return group.propose(command)
                 .onErrorMap(RaftException.Rejected.class, GroupSessions::full)
-                .mapNotNull(GroupSessions::answer);
+                .mapNotNull(result -> ClientAnswers.of(command, result));
     }
 
     /** Names and times were checked before. */
     private static RaftException full(Throwable rejected) {
         return new RaftException.Overloaded(String.valueOf(rejected.getMessage()), RETRY_AFTER);
-    }
-
-    private static @Nullable Answer answer(Result result) {
-        return switch (result.getOutcome()) {
-            case DONE -> new Answer(Outcome.DONE, result.getNumber());
-            case WAITING -> null;
-            case REFUSED -> new Answer(Outcome.OVER, 0);
-            case NO_SESSION -> new Answer(Outcome.ENDED, 0);
-            case CHANGED, UNRECOGNIZED ->
-                throw new IllegalStateException("an outcome of a later version: " + result.getOutcomeValue());
-        };
     }
 }

@@ -321,7 +321,7 @@ class CoordinationStateTest {
     }
 
     private static Claim claim(long number, String name, boolean ifFree) {
-        Claim claim = new Claim(Kind.LOCK, name, ifFree, false);
+        Claim claim = new Claim(Kind.LOCK, name, ifFree ? Patience.NONE : Patience.UNLIMITED, null);
         claim.count(number);
         return claim;
     }

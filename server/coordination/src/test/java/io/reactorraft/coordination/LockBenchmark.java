@@ -65,7 +65,7 @@ final class LockBenchmark {
         long before = usedBytes();
         long session = apply(state, 1, Commands.open("one", 15_000));
         for (int i = 1; i <= LOCKS; i++) {
-            Claim claim = new Claim(Kind.LOCK, String.format("warehouse/stock/%07d", i), false, false);
+            Claim claim = new Claim(Kind.LOCK, String.format("warehouse/stock/%07d", i), Patience.UNLIMITED, null);
             claim.count(i);
             apply(state, i + 1, Commands.acquire(session, claim));
         }

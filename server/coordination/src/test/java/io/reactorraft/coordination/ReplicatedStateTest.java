@@ -42,8 +42,8 @@ class ReplicatedStateTest {
         Claim claim = new Claim(
                 random.nextInt(4) == 0 ? Kind.LEADERSHIP : Kind.LOCK,
                 "name " + random.nextInt(4),
-                random.nextInt(4) == 0,
-                false);
+                random.nextInt(4) == 0 ? Patience.NONE : Patience.UNLIMITED,
+                null);
         claim.count(random.nextInt(1, 30));
         return switch (random.nextInt(10)) {
             case 0 -> Commands.open("n" + random.nextInt(3), 1_000);

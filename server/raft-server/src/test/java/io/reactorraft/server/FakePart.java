@@ -38,7 +38,7 @@ final class FakePart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, 
 
     private Applied<R> apply(C command) {
         index++;
-        return new Applied<>(1, index, state.apply(new Committed<>(1, index, TIME, 1, command)));
+        return new Applied<>(1, index, state.apply(new Committed<>(1, index, TIME, state.version(), command)));
     }
 
     @Override

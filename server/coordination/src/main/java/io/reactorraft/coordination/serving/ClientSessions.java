@@ -36,14 +36,10 @@ public interface ClientSessions {
      *
      * @param caller stands for whoever showed a token; 0: nobody
      */
-    default Mono<Answer> open(String client, Duration time, long caller) {
-        return open(client, time);
-    }
+    Mono<Answer> open(String client, Duration time, long caller);
 
     /** What the group knows of a session; empty: it has ended. */
-    default Mono<Session> session(long session, Consistency consistency) {
-        return Mono.error(new UnsupportedOperationException("these sessions cannot be looked up"));
-    }
+    Mono<Session> session(long session, Consistency consistency);
 
     /** Keeps the session alive. DONE, or ENDED. */
     Mono<Answer> heartbeat(long session);

@@ -35,6 +35,7 @@ public final class Access {
     private final @Nullable ServerTls tls;
     private final @Nullable Reloaded<Tokens> tokens;
     private final boolean tokensAreOptional;
+    private final boolean ownSessions;
     private final SecurityMeters meters;
     private final Duration checkEvery;
     private final QuietLog log = new QuietLog(LOG, System::nanoTime);
@@ -57,6 +58,7 @@ public final class Access {
                 ? null
                 : new Reloaded<>(new TokenFile(tokenFile, clients != null && clients.authorities() != null));
         this.tokensAreOptional = files.optional().contains(Waiver.TOKENS);
+        this.ownSessions = files.ownSessions();
     }
 
     private record TokenFile(Path file, boolean certificates) implements Reloaded.Source<Tokens> {
@@ -111,6 +113,14 @@ public final class Access {
 
     public boolean asksEverybody() {
         return tokens != null && !tokensAreOptional;
+    }
+
+    boolean hasTokens() {
+        return tokens != null;
+    }
+
+    boolean keepsSessionsApart() {
+        return ownSessions;
     }
 
     /** The port of this name, as logs and metrics have it. */

@@ -73,6 +73,25 @@ public final class PortAccess {
         return access.checks().doOnNext(now -> admit(claim, needed, asked)).then();
     }
 
+    /** Whether callers can be told apart. */
+    public boolean hasTokens() {
+        return access.hasTokens();
+    }
+
+    /** Whether only administrators may use a session that another caller has opened. */
+    public boolean keepsSessionsApart() {
+        return access.keepsSessionsApart();
+    }
+
+    /** Counts and logs that the caller has asked for another caller's session, and gives its answer. */
+    public Problem refuseSession(Caller caller, ClientCredentials claim, String session) {
+        access.refused(port, "forbidden", claim.from(), caller.name() + " needs admin for another caller's " + session);
+        return Problem.at(
+                ProblemType.FORBIDDEN,
+                "session",
+                "another caller has opened the session: only the role admin may use it");
+    }
+
     /** Whether {@link #identify} would answer. */
     public boolean knows(ClientCredentials claim) {
         return access.known(claim) != null;
@@ -97,7 +116,7 @@ public final class PortAccess {
                 : "its certificate's name '" + claim.certificate() + "' has no line in the file of --http-tokens";
     }
 
-    /** Writes down who changed something that administrators alone may change. */
+    /** Writes down who changed something that administrators alone may change, or that may cost another client its lock. */
     public static void changed(Caller caller, ClientCredentials claim, String what, String outcome) {
         LOG.info("{} by {} from {}: {}", SettingText.shown(what), caller.name(), claim.from(), outcome);
     }

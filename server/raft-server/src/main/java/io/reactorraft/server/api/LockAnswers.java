@@ -1,5 +1,6 @@
 package io.reactorraft.server.api;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.serving.ClientSessions.Answer;
 import io.reactorraft.coordination.serving.ClientSessions.Outcome;
 import io.reactorraft.coordination.serving.ClientSessions.Request;
@@ -19,7 +20,7 @@ public final class LockAnswers {
 
     /** About a request for a name. */
     public static Mono<Answer> within(Duration timeout, Mono<Answer> asked, Request request) {
-        return within(timeout, asked).doOnNext(answer -> {
+        return within(timeout, refusing(asked)).doOnNext(answer -> {
             if (answer.outcome() == Outcome.TAKEN) {
                 throw Problem.of(
                         ProblemType.LOCKED,
@@ -38,6 +39,18 @@ public final class LockAnswers {
     /** About the end of something, which may have ended before. */
     public static Mono<Answer> ofEnd(Duration timeout, Mono<Answer> asked) {
         return within(timeout, asked, "the change");
+    }
+
+    /** About a release, which also succeeds if the session has ended. */
+    public static Mono<Answer> ofRelease(Duration timeout, Mono<Answer> asked) {
+        return ofEnd(timeout, refusing(asked));
+    }
+
+    /** The number of the request contradicts what the session has asked for before. */
+    private static Mono<Answer> refusing(Mono<Answer> asked) {
+        return asked.onErrorMap(
+                RaftException.Rejected.class,
+                mistake -> Problem.at(ProblemType.REFUSED, "request", String.valueOf(mistake.getMessage())));
     }
 
     /** Anything else. */

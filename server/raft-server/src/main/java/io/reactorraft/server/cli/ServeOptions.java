@@ -69,6 +69,12 @@ final class ServeOptions {
     String httpHosts = "";
 
     @Option(
+            names = "--http-own-sessions",
+            fallbackValue = FlagValues.YES,
+            description = "Only the role admin may use or end a session that another caller has opened.")
+    boolean httpOwnSessions;
+
+    @Option(
             names = "--rsocket-listen",
             paramLabel = "HOST:PORT",
             description = "Where it listens for RSocket clients. Default: nowhere.")

@@ -70,7 +70,7 @@ final class ServeSettings {
                 self == null && options.peerAdvertise == null && listen.isWildcard(),
                 "--peer-advertise is missing: nobody can connect to --peer-listen " + listen);
         checkPeerAddresses(listen);
-        SecurityFiles security = ExposureCheck.check(options, listen, members);
+        SecurityFiles security = security(listen, members);
         return new ServerConfig(
                 identity.id(),
                 identity.dataDir(),
@@ -90,6 +90,14 @@ final class ServeSettings {
                 options.sync,
                 new ServerConfig.Join(seeds(), options.learner, foundWithout()),
                 force(report));
+    }
+
+    private SecurityFiles security(HostPort peerListen, List<Member> members) {
+        SecurityFiles files = ExposureCheck.check(options, peerListen, members);
+        refuse(
+                options.httpOwnSessions && files.tokens() == null,
+                "--http-own-sessions needs --http-tokens: without tokens, callers cannot be told apart");
+        return files.withOwnSessions(options.httpOwnSessions);
     }
 
     private ServerConfig.@Nullable Force force(Consumer<String> report) {

@@ -8,6 +8,7 @@ import io.reactorraft.coordination.store.ClientBytes;
 import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.access.ClientCredentials;
 import io.reactorraft.server.access.PortAccess;
+import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
@@ -49,6 +50,7 @@ final class Exchange {
     private final String rawQuery;
     private String route = "none";
     private @Nullable Caller caller;
+    private boolean needsAdministrator;
     private boolean bodyTaken;
     private boolean bodyRead;
 
@@ -115,18 +117,24 @@ final class Exchange {
         return ConnectionLimit.client(channel.remoteAddress());
     }
 
-    /** It is an administrator's change, and this is who makes it. */
-    void setAdministrator(Caller administrator) {
-        caller = administrator;
+    /** This caller was let in, for a request that needs this role. */
+    void setCaller(Caller admitted, Role needed) {
+        caller = admitted;
+        needsAdministrator = needed == Role.ADMIN;
+    }
+
+    /** Who asks, on a route that is not open to everybody. */
+    Caller caller() {
+        return Objects.requireNonNull(caller);
     }
 
     /** Which administrator makes a change; null: it is none that only they may make. */
     @Nullable
     Caller administrator() {
-        return caller;
+        return needsAdministrator ? caller : null;
     }
 
-    /** Why its connection, which is one too many, gets nothing but probes; null where there is room for it. */
+    /** Why its connection, which is one too many, gets nothing but urgent requests; null where there is room for it. */
     @Nullable
     String refusal() {
         return ConnectionAdmission.refusal(channel);

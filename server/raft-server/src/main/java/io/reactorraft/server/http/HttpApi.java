@@ -77,7 +77,7 @@ public final class HttpApi {
             routes.add(new WatchRoute(gate, streams).route());
             routes.add(new SettingsRoute(gate).route());
             routes.add(new BackupRoute(gate, settings.requestTimeout(), metrics).route());
-            routes.addAll(new LockRoutes(gate).routes());
+            routes.addAll(new LockRoutes(gate, door).routes());
             routes.addAll(new MembersRoutes(gate).routes());
             routes.addAll(NodeRoutes.all(gate, version, streams));
             routes.addAll(PageRoutes.all());

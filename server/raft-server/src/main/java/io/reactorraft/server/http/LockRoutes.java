@@ -1,12 +1,16 @@
 package io.reactorraft.server.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.serving.ClientSessions.Kind;
 import io.reactorraft.coordination.serving.ClientSessions.Request;
 import io.reactorraft.server.Durations;
+import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.LockAnswers;
+import io.reactorraft.server.api.LockNames;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Readiness;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -22,29 +27,36 @@ import reactor.core.publisher.Mono;
  * {@code /v1/sessions}, {@code /v1/locks/{name}} and {@code /v1/leaderships/{name}}. A client that goes away while it waits keeps its
  * place until its session ends: it may only have lost its connection.
  */
-record LockRoutes(Readiness gate) {
+record LockRoutes(Readiness gate, PortAccess door) {
 
     /** The longest time that one request may wait for a lock. */
     static final Duration MAX_WAIT = Duration.ofHours(1);
 
-    private static final Duration SESSION_TIME = Duration.ofSeconds(15);
+    /** The header that tells how long a new session lasts without a heartbeat. */
+    private static final String SESSION_TIME = "Session-Time";
+
+    private static final Pattern SAYS_NOTHING = Pattern.compile("\\s*+(\\{\\s*+}|null|\"\")?\\s*+");
+    private static final int MAX_BODY_BYTES = 8 << 10;
     private static final String SESSIONS = "/v1/sessions/";
 
     List<Route> routes() {
         return List.of(
                 keys("/v1/sessions", Map.of("POST", this::open)),
-                keys(SESSIONS, Map.of("PUT", this::heartbeat, "DELETE", this::end)),
+                keys(SESSIONS, Map.of("PUT", this::heartbeat, "DELETE", this::end))
+                        .with(Route.Trait.HEARTBEATS)
+                        .with(Route.Trait.GIVES_BACK),
                 names("/v1/locks/", Kind.LOCK),
                 names("/v1/leaderships/", Kind.LEADERSHIP));
     }
 
     private Route names(String path, Kind kind) {
         return keys(
-                path,
-                Map.of(
-                        "GET", exchange -> get(exchange, kind, path),
-                        "PUT", exchange -> take(exchange, kind, path),
-                        "DELETE", exchange -> release(exchange, kind, path)));
+                        path,
+                        Map.of(
+                                "GET", exchange -> get(exchange, kind, path),
+                                "PUT", exchange -> take(exchange, kind, path),
+                                "DELETE", exchange -> release(exchange, kind, path)))
+                .with(Route.Trait.GIVES_BACK);
     }
 
     private static Route keys(String path, Map<String, Route.Handler> handlers) {
@@ -54,30 +66,48 @@ record LockRoutes(Readiness gate) {
     private Mono<Answer> open(Exchange exchange) {
         ClientSessions sessions = gate.pass().sessions();
         JsonBody.refuseOtherPages(exchange);
-        Query query = exchange.query();
-        query.only(Set.of("client", "time"));
-        String client = query.one("client", "unnamed");
-        if (client.isEmpty() || client.length() > ClientSessions.MAX_NAME) {
-            throw Problem.invalid(
-                    "client", "has 1 to " + ClientSessions.MAX_NAME + " characters, got " + client.length());
+        long caller = exchange.caller().id();
+        return SessionParameters.read(exchange)
+                .flatMap(asked -> LockAnswers.within(
+                                exchange.remaining(),
+                                valid("time", () -> sessions.open(asked.client(), asked.time(), caller)))
+                        .map(opened -> opened(exchange, opened.number(), asked.time())));
+    }
+
+    /** Scripts take all digits of the body for the session. So the time is in the body only for clients that are known to speak JSON. */
+    private static Answer opened(Exchange exchange, long session, Duration time) {
+        Accept.MediaRange json = new Accept(exchange.header(HttpHeaderNames.ACCEPT)).wish("application", "json");
+        ObjectNode body = Documents.session(session);
+        if (exchange.hasBody() || (json.quality() > 0 && json.precision() == 2)) {
+            body.put("time", Durations.text(time));
         }
-        Duration time = duration("time", query.one("time"), SESSION_TIME);
-        return LockAnswers.within(exchange.remaining(), valid("time", () -> sessions.open(client, time)))
-                .map(opened -> Answer.json(Documents.session(opened.number())));
+        return Answer.json(body).with(SESSION_TIME, Durations.text(time));
     }
 
     private Mono<Answer> heartbeat(Exchange exchange) {
         ClientSessions sessions = exchange.pass(gate).sessions();
         long session = session(exchange);
-        return LockAnswers.within(exchange.remaining(), sessions.heartbeat(session))
+        SessionAccess access = new SessionAccess(door, exchange, sessions, session);
+        return refuseBody(exchange, "a session keeps the time with which it was opened")
+                .then(Mono.defer(() -> LockAnswers.within(exchange.remaining(), access.heartbeat())))
                 .map(confirmed -> Answer.json(Documents.session(session)));
     }
 
     private Mono<Answer> end(Exchange exchange) {
         ClientSessions sessions = exchange.pass(gate).sessions();
         long session = session(exchange);
-        return LockAnswers.ofEnd(exchange.remaining(), sessions.end(session))
+        return LockAnswers.ofEnd(exchange.remaining(), new SessionAccess(door, exchange, sessions, session).end())
                 .map(ended -> Answer.json(Documents.session(session)));
+    }
+
+    /** A client must not believe that its body was heeded. Some libraries send an empty one with every PUT. */
+    private static Mono<Void> refuseBody(Exchange exchange, String why) {
+        if (!exchange.hasBody()) {
+            return Mono.empty();
+        }
+        return Body.read(exchange, "the body", MAX_BODY_BYTES)
+                .filter(body -> !SAYS_NOTHING.matcher(body.toStringUtf8()).matches())
+                .flatMap(body -> Mono.error(Problem.invalid("body", "this request takes no body: " + why)));
     }
 
     private static long session(Exchange exchange) {
@@ -97,11 +127,15 @@ record LockRoutes(Readiness gate) {
         Query query = exchange.query();
         query.only(Set.of("session", "request", "wait"));
         Request request = request(exchange, kind, path);
+        valid("name", () -> LockNames.check(request.name())); // not for a release: an older member may have granted it
         Duration wait = duration("wait", query.one("wait"), Duration.ZERO);
         if (wait.compareTo(MAX_WAIT) > 0) {
             throw Problem.invalid("wait", "is at most " + MAX_WAIT.toHours() + "h: ask again after that");
         }
-        return LockAnswers.within(exchange.remaining().plus(wait), sessions.take(request, wait), request)
+        Mono<ClientSessions.Answer> take =
+                new SessionAccess(door, exchange, sessions, request.session()).change(sessions.take(request, wait));
+        return refuseBody(exchange, "session, request and wait belong in the query")
+                .then(Mono.defer(() -> LockAnswers.within(exchange.remaining().plus(wait), take, request)))
                 .map(taken -> Answer.json(Documents.fence(taken.number())));
     }
 
@@ -109,7 +143,8 @@ record LockRoutes(Readiness gate) {
         ClientSessions sessions = gate.pass().sessions();
         exchange.query().only(Set.of("session", "request"));
         Request request = request(exchange, kind, path);
-        return LockAnswers.ofEnd(exchange.remaining(), sessions.release(request))
+        SessionAccess access = new SessionAccess(door, exchange, sessions, request.session());
+        return LockAnswers.ofRelease(exchange.remaining(), access.change(sessions.release(request)))
                 .map(released -> Answer.json(Documents.request(request)));
     }
 
@@ -141,7 +176,7 @@ record LockRoutes(Readiness gate) {
     }
 
     /** What refuses its arguments by an exception, whose message names the wrong one. */
-    private static <T> T valid(String parameter, Supplier<T> made) {
+    static <T> T valid(String parameter, Supplier<T> made) {
         try {
             return made.get();
         } catch (IllegalArgumentException wrong) {

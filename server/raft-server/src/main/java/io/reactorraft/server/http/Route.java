@@ -24,7 +24,11 @@ record Route(String path, Map<String, Handler> handlers, Set<Trait> traits) {
         /** Everybody may read it, without a token: probes, and the page itself, which asks for the token. */
         OPEN,
         /** It is answered however many connections are open: an orchestrator must not take a busy member for a dead one. */
-        PROBE
+        PROBE,
+        /** Its DELETE is answered however many connections are open: those who wait for a lock must not keep its holder out. */
+        GIVES_BACK,
+        /** The same for its PUT. */
+        HEARTBEATS
     }
 
     Route(String path, Map<String, Handler> handlers) {
@@ -50,6 +54,13 @@ record Route(String path, Map<String, Handler> handlers, Set<Trait> traits) {
             return has(Trait.OPEN) ? null : Role.READ;
         }
         return has(Trait.KEYS) ? Role.WRITE : Role.ADMIN;
+    }
+
+    /** Whether the request is answered on a connection beyond the limit. */
+    boolean isUrgent(Exchange exchange) {
+        return has(Trait.PROBE)
+                || (has(Trait.GIVES_BACK) && exchange.method().equals("DELETE"))
+                || (has(Trait.HEARTBEATS) && exchange.method().equals("PUT"));
     }
 
     boolean has(Trait trait) {

@@ -125,15 +125,13 @@ final class Router {
     private void admit(Exchange exchange, @Nullable Role needed) {
         if (needed != null) {
             Caller caller = door.admit(exchange.claim(), needed, exchange.method() + " " + exchange.route());
-            if (needed == Role.ADMIN) {
-                exchange.setAdministrator(caller);
-            }
+            exchange.setCaller(caller, needed);
         }
     }
 
     private static void refuseBeyondLimit(Exchange exchange, Route route) {
         String refusal = exchange.refusal();
-        if (refusal != null && !route.has(Route.Trait.PROBE)) {
+        if (refusal != null && !route.isUrgent(exchange)) {
             throw Problem.overloaded(refusal, LINGER);
         }
     }

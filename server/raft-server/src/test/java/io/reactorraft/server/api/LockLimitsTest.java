@@ -36,13 +36,14 @@ class LockLimitsTest {
         for (int gaps = 0; gaps < 1_000; gaps++) {
             answer(sessions.release(request(session, 1 + 2 * gaps)));
         }
-        assertThatThrownBy(() -> answer(sessions.release(request(session, 5_000))))
-                .isInstanceOf(RaftException.Overloaded.class)
+        assertThatThrownBy(() -> answer(sessions.take(request(session, 5_000), Duration.ZERO)))
+                .isInstanceOf(RaftException.Rejected.class)
                 .hasMessageContaining("left out too many numbers");
-        assertThat(answer(sessions.release(request(session, 2))).outcome())
-                .as("a gap that closes")
+        assertThat(answer(sessions.release(request(session, 5_000))).outcome())
+                .as("no limit refuses a release")
                 .isEqualTo(Outcome.DONE);
-        assertThat(answer(sessions.release(request(open(), 5_000))).outcome()).isEqualTo(Outcome.DONE);
+        assertThat(answer(sessions.take(request(open(), 5_000), Duration.ZERO)).outcome())
+                .isEqualTo(Outcome.DONE);
     }
 
     @Test

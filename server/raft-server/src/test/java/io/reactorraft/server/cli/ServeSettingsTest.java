@@ -121,6 +121,16 @@ class ServeSettingsTest {
         refused("", "--transition: 'all' is not peer, http or tokens");
     }
 
+    @Test
+    void ownSessionsNeedTokensAndAreOffUnlessAskedFor() {
+        options.httpOwnSessions = true;
+        refused("", "--http-own-sessions needs --http-tokens");
+        options.security.tokens = Path.of("tokens");
+        assertThat(ServeSettings.check(options, line -> {}).ports().security().ownSessions())
+                .isTrue();
+        assertThat(new ServeOptions().httpOwnSessions).isFalse();
+    }
+
     private void accepted(String insecure) {
         options.insecure = insecure;
         assertThat(ServeSettings.check(options, line -> {}).id()).isEqualTo("n1");

@@ -1,10 +1,17 @@
 package io.reactorraft.server.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.server.http.HttpFixture.Response;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -165,6 +172,11 @@ class LockRoutesTest {
                 "PUT /v1/locks/a?session=1&request=1&patience=1s patience",
                 "PUT /v1/locks/?session=1&request=1 name",
                 "PUT /v1/locks/%FF?session=1&request=1 name",
+                "PUT /v1/locks/./a?session=1&request=1 name",
+                "PUT /v1/locks/a/%2E%2E/b?session=1&request=1 name",
+                "PUT /v1/locks/a//b?session=1&request=1 name",
+                "PUT /v1/locks/%2Fa?session=1&request=1 name",
+                "PUT /v1/leaderships/a/?session=1&request=1 name",
                 "DELETE /v1/locks/a?session=x&request=1 session",
                 "PUT /v1/sessions/x session",
                 "POST /v1/sessions?time=4999ms time",
@@ -175,6 +187,106 @@ class LockRoutesTest {
         String[] parts = request.split(" ", -1);
         JsonNode problem = http.send(parts[0], parts[1], "").isProblem(400, "invalid", "no");
         assertThat(problem.path("field").asText()).isEqualTo(parts[2]);
+    }
+
+    @Test
+    void theAnswerTellsTheTimeOfASessionAndScriptsStillFindOneNumberInIt() {
+        Response plain = http.send("POST", "/v1/sessions", "");
+        assertThat(plain.header("session-time")).isEqualTo("15s");
+        assertThat(plain.body()).matches("\\{\"session\":\\d+}");
+
+        Response json = http.send("POST", "/v1/sessions?time=1m", "", "Accept", "application/json");
+        assertThat(json.json().path("time").asText()).isEqualTo("60s");
+    }
+
+    @Test
+    void aSessionIsOpenedAsItsBodySays() {
+        Response opened = openWith("", "{\"client\":\"report\",\"time\":\"2m\"}");
+
+        assertThat(opened.json().path("time").asText()).isEqualTo("120s");
+        http.put(path("/v1/locks/", opened.json().path("session").asLong(), 1), "");
+        assertThat(http.get("/v1/locks/stock").json().path("client").asText()).isEqualTo("report");
+    }
+
+    @Test
+    void noBodyIsDroppedInSilence() {
+        assertInvalid(openWith("", "{\"ttl\":\"2m\"}"), "ttl");
+        assertInvalid(openWith("", "{\"time\":120}"), "time");
+        assertInvalid(openWith("", "{\"time\":\"1s\"}"), "time");
+        assertInvalid(openWith("?time=1m", "{\"time\":\"2m\"}"), "time");
+        assertInvalid(openWith("", "[\"2m\"]"), "body");
+        http.send("POST", "/v1/sessions", "time=2m").isProblem(415, "media-type", "no");
+        long one = open("one");
+        assertInvalid(http.put("/v1/sessions/" + one, "{\"time\":\"2m\"}"), "body");
+        assertInvalid(http.put(path("/v1/locks/", one, 1), "wait=1m"), "body");
+
+        assertThat(http.put("/v1/sessions/" + one, "{ }").status()).isEqualTo(200);
+        http.get("/v1/locks/stock").isProblem(404, "not-found", "no");
+    }
+
+    @Test
+    void aNumberIsRefusedForAnotherNameAndKeepsItsLock() {
+        long one = open("one");
+        long fence = fence(http.put(path("/v1/locks/", one, 1), ""));
+
+        String misspelt = "/v1/locks/stok?session=" + one + "&request=1";
+        for (Response refused :
+                List.of(http.delete(misspelt), http.put(misspelt, ""), http.delete(path("/v1/leaderships/", one, 1)))) {
+            assertThat(refused.isProblem(409, "refused", "no").path("detail").asText())
+                    .contains("is for the lock 'stock'");
+        }
+        assertThat(fence(http.put(path("/v1/locks/", one, 1), ""))).isEqualTo(fence);
+    }
+
+    @Test
+    void aUsedNumberIsNotToldThatSomebodyHasAFreeLock() {
+        long one = open("one");
+        http.delete(path("/v1/locks/", one, 1));
+        http.put(path("/v1/locks/", one, 1), "").isProblem(409, "request-over", "no");
+    }
+
+    @Test
+    void aLockThatAnOlderMemberGrantedUnderAnUncleanNameIsReleased() {
+        long one = open("one");
+        http.node
+                .clientSessions()
+                .take(new ClientSessions.Request(ClientSessions.Kind.LOCK, "/stock", one, 1), Duration.ZERO)
+                .block(HttpFixture.SOON);
+
+        assertThat(http.get("/v1/locks/%2Fstock").status()).isEqualTo(200);
+        assertThat(http.delete(path("/v1/locks/%2F", one, 1)).status()).isEqualTo(200);
+        http.get("/v1/locks/%2Fstock").isProblem(404, "not-found", "no");
+    }
+
+    @Test
+    void aMemberWithoutRoomForConnectionsStillLetsAHolderKeepAndReleaseItsLock() throws IOException {
+        try (HttpFixture full = new HttpFixture(1).running();
+                Socket first = new Socket(
+                        InetAddress.getLoopbackAddress(), full.api.address().port())) {
+            first.getOutputStream().write("GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+            assertThat(first.getInputStream().read())
+                    .as("it has the only place")
+                    .isEqualTo('H');
+            long one = Objects.requireNonNull(full.node
+                            .clientSessions()
+                            .open("one", Duration.ofMinutes(10))
+                            .block(HttpFixture.SOON))
+                    .number();
+
+            full.put(path("/v1/locks/", one, 1), "").isProblem(503, "overloaded", "no");
+            assertThat(full.put("/v1/sessions/" + one, "").status()).isEqualTo(200);
+            assertThat(full.delete(path("/v1/locks/", one, 1)).status()).isEqualTo(200);
+            assertThat(full.delete("/v1/sessions/" + one).status()).isEqualTo(200);
+        }
+    }
+
+    private Response openWith(String query, String json) {
+        return http.send("POST", "/v1/sessions" + query, json, "Content-Type", "application/json");
+    }
+
+    private static void assertInvalid(Response response, String field) {
+        assertThat(response.isProblem(400, "invalid", "no").path("field").asText())
+                .isEqualTo(field);
     }
 
     /** Waits until so many wait for the name, and answers who has it. */
