@@ -12,5 +12,6 @@ public final class BlockHoundRules implements BlockHoundIntegration {
     @Override
     public void applyTo(BlockHound.Builder builder) {
         builder.allowBlockingCallsInside("java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "poll");
+        builder.allowBlockingCallsInside(CancelThreads.class.getName(), "submit");
     }
 }

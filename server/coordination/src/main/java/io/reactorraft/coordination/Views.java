@@ -86,7 +86,7 @@ final class Views implements StateListener {
 
     @Override
     public void changed() {
-        subscribers.keySet().forEach(this::tell);
+        tell(NAMES);
     }
 
     @Override

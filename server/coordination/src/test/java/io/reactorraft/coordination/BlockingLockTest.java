@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Kind;
+import io.reactorraft.testkit.TestRaft;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
@@ -149,6 +152,75 @@ class BlockingLockTest {
 
         assertThat(next).succeedsWithin(PATIENCE).isEqualTo("mine");
         assertThat(left).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void theHoldingThreadLearnsItsFenceWhileItHasTheLock() {
+        TestProcess process = new TestProcess("fenced", group);
+        FencedLock stock = process.coordination().lock("stock");
+        assertThatThrownBy(stock::fence).isInstanceOf(IllegalMonitorStateException.class);
+        stock.blocking().lock();
+
+        assertThat(stock.fence())
+                .isEqualTo(group.<Long>look(
+                        state -> Objects.requireNonNull(state.names(Kind.LOCK).get("stock"))
+                                .fence()));
+        process.standStill(Duration.ofSeconds(13));
+        assertThatThrownBy(stock::fence).isInstanceOf(RaftException.OutcomeUnknown.class);
+    }
+
+    @Test
+    void theHoldingThreadMayNotWaitForItself() {
+        FencedLock stock = one.lock("stock");
+        stock.blocking().lock();
+
+        assertThatThrownBy(() -> stock.hold(Mono.just("never")).block(PATIENCE))
+                .isInstanceOf(RaftException.Rejected.class)
+                .hasMessageContaining("would wait for itself");
+
+        stock.blocking().unlock();
+        assertThat(stock.hold(Mono.just("sold")).block(PATIENCE)).isEqualTo("sold");
+    }
+
+    @Test
+    void theInstanceOfAThreadThatHasEndedIsNamedAndItsStopFreesTheLock() throws InterruptedException {
+        TestProcess process = new TestProcess("careless", group);
+        Thread careless = new Thread(process.coordination().lock("stock").blocking()::lock);
+        careless.start();
+        careless.join();
+        assertThat(one.lock("stock").holder().block(PATIENCE)).isEqualTo("careless");
+
+        process.group().lastWork().block(PATIENCE);
+
+        assertThat(one.lock("stock").holder().blockOptional(PATIENCE)).isEmpty();
+    }
+
+    @Test
+    void anInterruptedWaiterLeavesNothingBehind() throws InterruptedException {
+        Lock lock = one.lock("stock").blocking();
+        lock.lock();
+        Thread waiter = new Thread(new FutureTask<>(() -> lock.tryLock(1, TimeUnit.HOURS)));
+        waiter.start();
+        group.await(state -> state.names(Kind.LOCK).requests() == 2);
+
+        waiter.interrupt();
+        waiter.join();
+        Thread.currentThread().interrupt();
+        lock.unlock();
+
+        assertThat(Thread.interrupted()).isTrue();
+        group.await(state -> state.names(Kind.LOCK).requests() == 0);
+    }
+
+    @Test
+    void tryLockSaysThatTheNodeWasNotStarted() {
+        try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
+            Lock lock = Coordination.of(raft.node()).lock("stock").blocking();
+
+            assertThatThrownBy(lock::tryLock)
+                    .isInstanceOf(RaftException.Stopped.class)
+                    .hasMessageContaining("was not started");
+        }
     }
 
     private static boolean elsewhere(BooleanSupplier call) {

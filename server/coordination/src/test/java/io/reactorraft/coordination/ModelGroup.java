@@ -127,7 +127,7 @@ final class ModelGroup {
     void beginAnew(List<ByteBuffer> backup) {
         newest = new CoordinationState();
         newest.restore(Flux.fromIterable(backup)).block();
-        newest.begunAnew(1);
+        newest.begunAnew(Rules.LATEST_VERSION);
         queues.beginAnew();
         log.clear();
         logMillis += 20_000; // that takes longer than clocks are wrong
@@ -154,7 +154,8 @@ final class ModelGroup {
             return; // the next leader did not have it
         }
         logMillis = Math.max(logMillis, TimeUnit.NANOSECONDS.toMillis(now()) + clockError);
-        Committed<Command> entry = new Committed<>(term, log.size() + 1, BEGIN.plusMillis(logMillis), 1, command);
+        Committed<Command> entry =
+                new Committed<>(term, log.size() + 1, BEGIN.plusMillis(logMillis), Rules.LATEST_VERSION, command);
         log.add(entry);
         Result result = program.apply(newest, entry);
         queues.check(command, result, newest);

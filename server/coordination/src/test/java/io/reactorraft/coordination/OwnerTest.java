@@ -43,9 +43,9 @@ class OwnerTest {
     void hasSoManyClaims() {
         Owner owner = new Owner(group, workers, Duration.ofSeconds(15), 2);
         owner.start();
-        Claim first = owner.claim(new Claim(Kind.LOCK, "a", false, false));
-        owner.claim(new Claim(Kind.LOCK, "b", false, false));
-        Claim third = owner.claim(new Claim(Kind.LOCK, "c", false, false));
+        Claim first = owner.claim(new Claim(Kind.LOCK, "a", Patience.UNLIMITED, null));
+        owner.claim(new Claim(Kind.LOCK, "b", Patience.UNLIMITED, null));
+        Claim third = owner.claim(new Claim(Kind.LOCK, "c", Patience.UNLIMITED, null));
         threads.runUntil(1);
 
         StepVerifier.create(third.granted())
@@ -61,7 +61,7 @@ class OwnerTest {
         Owner owner = new Owner(group, workers, Duration.ofSeconds(15), Owner.MAX_CLAIMS);
         owner.start();
         for (int i = 0; i < 2 * Outbox.MAX_IN_FLIGHT; i++) {
-            owner.claim(new Claim(Kind.LOCK, "lock " + i, false, false));
+            owner.claim(new Claim(Kind.LOCK, "lock " + i, Patience.UNLIMITED, null));
         }
         threads.runUntil(1);
 

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
 class SharedMapTest {
@@ -105,6 +106,24 @@ class SharedMapTest {
         assertThat(limits.update("orders", old -> null).blockOptional(PATIENCE)).isEmpty();
         assertThat(limits.get("orders").blockOptional(PATIENCE)).isEmpty();
         assertThat(limits.update("orders", old -> null).blockOptional(PATIENCE)).isEmpty();
+    }
+
+    @Test
+    void aValueThatCannotBeDecodedIsNamedAndCanBeRemoved() {
+        one.map("limits", Codec.utf8()).put("reports", "x").block(PATIENCE);
+
+        for (Mono<?> call : List.of(
+                limits.get("reports"),
+                limits.update("reports", old -> 1L),
+                limits.watch().next())) {
+            StepVerifier.create(call)
+                    .expectErrorSatisfies(error -> assertThat(error)
+                            .hasMessageStartingWith("the value of 'reports' in the map 'limits' cannot be decoded"))
+                    .verify(PATIENCE);
+        }
+        limits.remove("reports").then(limits.remove("reports")).block(PATIENCE);
+
+        assertThat(limits.watch().blockFirst(PATIENCE)).isEmpty();
     }
 
     @Test

@@ -19,8 +19,11 @@ final class TestProcess {
     TestProcess(String id, TestCoordination around) {
         this.around = around;
         this.group = around.group(id);
-        Workers workers =
-                new Workers(time, Schedulers.parallel(), () -> time.now(TimeUnit.NANOSECONDS) + stoodStill.get());
+        Workers workers = new Workers(
+                time,
+                Schedulers.parallel(),
+                CancelThreads.start(id, CancelThreads.MAX_THREADS),
+                () -> time.now(TimeUnit.NANOSECONDS) + stoodStill.get());
         this.coordination = new LocalCoordination(group, workers, LocalCoordination.SESSION_TIME).start();
         around.await(state -> state.instances().contains(id));
     }
