@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -128,7 +127,7 @@ record LockRoutes(Readiness gate, PortAccess door) {
         query.only(Set.of("session", "request", "wait"));
         Request request = request(exchange, kind, path);
         valid("name", () -> LockNames.check(request.name())); // not for a release: an older member may have granted it
-        Duration wait = duration("wait", query.one("wait"), Duration.ZERO);
+        Duration wait = valid("wait", () -> Durations.parseOrZero(query.one("wait", "0s")));
         if (wait.compareTo(MAX_WAIT) > 0) {
             throw Problem.invalid("wait", "is at most " + MAX_WAIT.toHours() + "h: ask again after that");
         }
@@ -169,10 +168,6 @@ record LockRoutes(Readiness gate, PortAccess door) {
             throw Problem.invalid("name", "must be UTF-8");
         }
         return name.toStringUtf8();
-    }
-
-    private static Duration duration(String parameter, @Nullable String text, Duration otherwise) {
-        return text == null ? otherwise : valid(parameter, () -> Durations.parse(text));
     }
 
     /** What refuses its arguments by an exception, whose message names the wrong one. */

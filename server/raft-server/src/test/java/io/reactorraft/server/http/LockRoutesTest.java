@@ -83,7 +83,7 @@ class LockRoutesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "&wait=50ms"})
+    @ValueSource(strings = {"", "&wait=0s", "&wait=50ms"})
     void whoGaveUpIsInNobodysWay(String patience) {
         long one = open("one");
         http.put(path("/v1/locks/", one, 1), "");
