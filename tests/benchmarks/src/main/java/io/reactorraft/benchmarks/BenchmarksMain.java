@@ -30,6 +30,7 @@ public final class BenchmarksMain {
         line.addSubcommand(new LogCommand(out));
         line.addSubcommand(new IdleCommand(out));
         line.addSubcommand(new WatchersCommand(out));
+        line.addSubcommand(new CoordinationCommand(out));
         line.addSubcommand(new NodeCommand());
         line.setExecutionExceptionHandler((failure, command, parsed) -> {
             if (failure instanceof BenchmarkException) {

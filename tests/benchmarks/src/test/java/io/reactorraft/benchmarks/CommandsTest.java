@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class CommandsTest {
-    private static final List<String> COMMANDS = List.of("cluster", "failover", "jmh", "log", "idle", "watchers");
+    private static final List<String> COMMANDS =
+            List.of("cluster", "failover", "jmh", "log", "idle", "watchers", "coordination");
 
     private final ByteArrayOutputStream results = new ByteArrayOutputStream();
     private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
@@ -51,6 +52,8 @@ class CommandsTest {
             watchers --in-flight 0             | --in-flight must be 1 to 16384, got 0
             watchers --size 1048577            | --size must be 1 to 1048576, got 1048577
             watchers --server-jar none.jar     | --server-jar none.jar is not there: build it, or name another one
+            coordination --locks 200000        | --locks must be 0 to 199000
+            coordination --seconds 0           | --seconds must be up to 180
             cluster --in-flight many           | Invalid value for option '--in-flight'
             cluster --sync none                | Unknown options: '--sync', 'none'
             """)
@@ -78,6 +81,19 @@ class CommandsTest {
                 .containsPattern("entries=4 ours/s=\\d+ channel/s=\\d+ ratio=\\d")
                 .contains("logMiB=2 openMs=");
         assertThat(directory).as("nothing is left").isEmptyDirectory();
+    }
+
+    @Test
+    void theCoordinationIsMeasuredBesideForeignLocksAndEntries() {
+        int code = execute("coordination", "--locks", "300", "--entries", "200", "--warm", "0", "--seconds", "0.01");
+
+        assertThat(code).isZero();
+        String shown = results.toString(StandardCharsets.UTF_8);
+        assertThat(shown).startsWith("foreignLocks=300 foreignEntries=200");
+        for (String operation : List.of("end-session", "update", "watch-change", "watch-begin")) {
+            assertThat(shown)
+                    .containsPattern("op=" + operation + " turns=\\d+ aloneUs=[\\d.]+ besideUs=[\\d.]+ ratio=\\d");
+        }
     }
 
     @Test
