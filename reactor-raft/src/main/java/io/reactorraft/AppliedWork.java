@@ -10,7 +10,7 @@ import java.util.List;
  * What follows from work that the apply thread has done: the core hears of it, changes of the members take effect, and a snapshot
  * may be due. Apply thread; the loop does what touches the core.
  */
-final class AppliedWork {
+final class AppliedWork implements ApplyListener {
     private final NodeParts<?, ?> parts;
     private final LeaseKeeping leases;
 
@@ -19,22 +19,15 @@ final class AppliedWork {
         this.leases = leases;
     }
 
-    /**
-     * All entries of this work are applied.
-     *
-     * @param changes those that change the configuration, in order
-     * @param roster the members that follow from them
-     */
-    void applied(Message work, List<Entry> changes, Roster roster) {
+    @Override
+    public void applied(Message work, List<Entry> changes, Roster roster) {
         follow(changes, roster, core -> work.getResponsesList().forEach(core::step));
         parts.snapshots().consider();
     }
 
-    /**
-     * The applier has halted, and no further change of the configuration stands up to this index. Those before it take effect, so that the
-     * node can be elected.
-     */
-    void halted(List<Entry> changes, Roster roster, long index) {
+    /** The changes take effect, so that the node can be elected. */
+    @Override
+    public void halted(List<Entry> changes, Roster roster, long index) {
         follow(changes, roster, core -> core.configuredUpTo(index));
     }
 
@@ -52,8 +45,9 @@ final class AppliedWork {
         });
     }
 
-    /** The state loses an entry that was applied here. A member that reads of the time before it joined has acknowledged nothing. */
-    void undid(long index, boolean isCertain) {
+    /** A member that reads of the time before it joined has acknowledged nothing. */
+    @Override
+    public void undid(long index, boolean isCertain) {
         parts.node().loop().post(core -> {
             if (parts.directory().knowsItself()) {
                 parts.health().undid(index, isCertain);
@@ -61,8 +55,8 @@ final class AppliedWork {
         });
     }
 
-    /** A snapshot took the place of the whole state. */
-    void restored(SnapshotMetadata snapshot, Roster roster) {
+    @Override
+    public void restored(SnapshotMetadata snapshot, Roster roster) {
         parts.snapshots().beginsWith(snapshot);
         parts.node().loop().post(core -> {
             parts.configurations().membersChanged(roster);

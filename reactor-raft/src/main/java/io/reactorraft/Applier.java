@@ -11,10 +11,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
@@ -22,22 +19,21 @@ import reactor.core.publisher.Sinks;
  * Applies committed entries to the state machine, in order, on the node's apply thread, and answers reads of the state.
  *
  * <pre>
- *   loop ─ apply(MSG_STORAGE_APPLY) ─▶ [ entries, or a range read from the log ] ─▶ state machine ─▶ AppliedWork.applied
+ *   loop ─ apply(MSG_STORAGE_APPLY) ─▶ [ entries, or a range read from the log ] ─▶ state machine ─▶ ApplyListener.applied
  *   loop ─ answer(ReadBatch) ────────▶ held until its index is applied ──────────▶ PendingRead.answer
  * </pre>
  *
  * <p>The state machine refuses a command by {@link RaftException.Rejected}. If it throws anything else, the applier halts in front of
- * the entry, while Raft goes on. It then searches the log for an entry that has every replica pass over that one ({@link
- * RaftNode#skip}). A {@link LinkageError} ends the node: the program is incomplete, and no command is to blame.
+ * the entry, while Raft goes on. {@link Skipping} frees it again.
+ * A {@link LinkageError} ends the node: the program is incomplete, and no command is to blame.
  *
- * <p>Work for the applier is bounded by the core, which hands out no more than its limit of unapplied bytes, and by the
+ * <p>{@link ApplierStage} names what it does just now. Work for the applier is bounded by the core, which hands out no more than its limit of unapplied bytes, and by the
  * limit of pending reads.
  *
  * <p><b>Threads.</b> Public methods may be called from any thread; everything else runs on the apply thread, which the
  * state machine may block.
  */
 final class Applier<C, R> {
-    private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
     /** Bytes of entries that are read from the log at once, if they are no longer in memory. */
     static final long MAX_READ_BYTES = 4L << 20;
@@ -53,20 +49,15 @@ final class Applier<C, R> {
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private final TaskWatchdog watchdog;
     private volatile int openSessions;
-    private volatile @Nullable ApplierHalt halt;
     private volatile @Nullable Long restoresSince;
     private volatile @Nullable SharedSettings
             settingsBefore; // while entries are applied again: a promised lease must not lapse
-    private boolean reading;
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
-    private long lastIndexAtStart;
-    private long restoredTo;
-    private long restorations;
+    private final ApplierStages stages;
     private final Restoration restoration;
-    private boolean ended;
     private final Rewind rewind;
-    private SkipSearch search = new SkipSearch(Entry.getDefaultInstance()); // of the latest halt
-    private @Nullable AppliedWork results; // set before the first entry comes
+    private final Skipping skipping;
+    private @Nullable ApplyListener listener; // set before the first entry comes
 
     Applier(NodeContext node, Machines<C, R> machines) {
         this.node = node;
@@ -76,6 +67,8 @@ final class Applier<C, R> {
         this.rewind = new Rewind(node, state);
         this.application = new EntryApplication<>(state, appended, rewind::beforeCommand);
         this.queue = new SerialQueue(node.threads().apply(), node.lifecycle()::fail);
+        this.stages = new ApplierStages(queue, this::fail);
+        this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
         this.restoration = new Restoration(node, state, queue, this::restored, this::fail);
         this.watchdog = new TaskWatchdog(
                 queue,
@@ -84,15 +77,15 @@ final class Applier<C, R> {
     }
 
     /** The loop begins. From now on {@code toLoop} is told what was applied. */
-    void begin(AppliedWork toLoop) {
-        results = toLoop;
-        lastIndexAtStart = node.services().log().view(node.groupId()).lastIndex();
+    void begin(ApplyListener toLoop) {
+        listener = toLoop;
+        skipping.begin();
     }
 
     /** Applies committed entries: those of the message or, if it has none, the range index..commit of the log. */
     void apply(Message work) {
         queue.post(() -> {
-            if (!ended) {
+            if (!hasEnded()) {
                 jobs.add(new ApplierJob(work, false));
                 applyNext();
             }
@@ -122,14 +115,14 @@ final class Applier<C, R> {
     /** Where it halted; null if it applies entries. Any thread. */
     @Nullable
     ApplierHalt halt() {
-        return halt;
+        return skipping.halt();
     }
 
     /** Why this node takes no commands and answers no reads; null if it does. Any thread. */
     @Nullable
     RaftException refusal() {
         RaftException refused = node.lifecycle().refusal();
-        ApplierHalt at = halt;
+        ApplierHalt at = halt();
         return refused != null || at == null ? refused : at.refusal();
     }
 
@@ -162,11 +155,11 @@ final class Applier<C, R> {
      * @return whether the state machine blocks the apply thread, with a batch, a query or a snapshot
      */
     boolean tick(long nowNanos, long durable) {
-        if ((reads.count() > 0 || halt != null) && tickWaits.compareAndSet(false, true)) {
+        if ((reads.count() > 0 || halt() != null) && tickWaits.compareAndSet(false, true)) {
             queue.post(() -> {
                 tickWaits.set(false);
                 reads.purge();
-                searchForSkip(durable);
+                skipping.search(durable);
             });
         }
         return watchdog.isBlocked(nowNanos) || restoresForLong(nowNanos);
@@ -184,7 +177,7 @@ final class Applier<C, R> {
      */
     private void applyNext() {
         ApplierJob job;
-        while (!reading && !isOvertaken() && halt == null && (job = jobs.peek()) != null) {
+        while (stages.now() == ApplierStage.APPLYING && (job = jobs.peek()) != null) {
             run(job);
         }
     }
@@ -205,50 +198,31 @@ final class Applier<C, R> {
 
     private void report(ApplierJob job, List<Entry> changes) {
         if (!job.isRepeated) {
-            results().applied(job.work, changes, state.roster());
+            listener().applied(job.work, changes, state.roster());
         }
     }
 
-    private AppliedWork results() {
-        return Objects.requireNonNull(results);
+    private ApplyListener listener() {
+        return Objects.requireNonNull(listener);
     }
 
     private void readRange(ApplierJob job) {
         long from = Math.max(job.work.getIndex(), state.index() + 1);
-        read(from, job.work.getCommit(), entries -> {
+        stages.await(ApplierStage.READING, read(node, from, job.work.getCommit()), entries -> {
             if (entries.isEmpty()) {
                 fail(new IllegalStateException(
                         "the log holds no entry " + (state.index() + 1) + ", which is committed"));
                 return;
             }
+            stages.moveTo(ApplierStage.APPLYING);
             job.goOnWith(entries);
             applyNext();
         });
     }
 
-    /** Nothing is applied until an answer comes. It does not count if the node ends, or a leader's snapshot comes, meanwhile. */
-    private Consumer<Runnable> waitForAnswer() {
-        reading = true;
-        long at = restorations;
-        return answer -> queue.post(() -> {
-            if (!ended && at == restorations) {
-                answer.run();
-            }
-        });
-    }
-
-    /** Reads committed entries. */
-    private void read(long from, long last, Consumer<List<Entry>> then) {
-        Consumer<Runnable> ifItCounts = waitForAnswer();
-        node.services()
-                .log()
-                .read(settings.groupId(), from, last + 1, MAX_READ_BYTES)
-                .subscribe(
-                        entries -> ifItCounts.accept(() -> {
-                            reading = false;
-                            then.accept(entries);
-                        }),
-                        error -> ifItCounts.accept(() -> fail(error)));
+    /** Reads the first of these committed entries. */
+    static Mono<List<Entry>> read(NodeContext node, long from, long last) {
+        return node.services().log().read(node.groupId(), from, last + 1, MAX_READ_BYTES);
     }
 
     private void fail(Throwable error) {
@@ -267,16 +241,10 @@ final class Applier<C, R> {
             try {
                 applyOne(entry, job.changes);
             } catch (Throwable failure) { // this replica must not go past the entry, whatever the reason
-                ended = true; // for now: there may be no memory to halt, and then nothing may follow either
                 if (failure instanceof LinkageError) { // the program is incomplete, and no entry is to blame
                     fail(failure);
                 } else {
-                    halt(entry, failure);
-                    ended = false;
-                    if (!job.isRepeated) {
-                        results().halted(List.copyOf(job.changes), state.roster(), search.configuredUpTo());
-                    }
-                    job.changes.clear();
+                    halt(job, entry, failure);
                 }
                 return false;
             }
@@ -287,6 +255,14 @@ final class Applier<C, R> {
         openSessions = state.runtime().sessions().size();
         node.record(Metric.APPLY_DURATION, took);
         return true;
+    }
+
+    private void halt(ApplierJob job, Entry entry, Throwable failure) {
+        reads.fail(skipping.haltAt(entry, failure).refusal());
+        if (!job.isRepeated) {
+            listener().halted(List.copyOf(job.changes), state.roster(), skipping.configuredUpTo());
+        }
+        job.changes.clear();
     }
 
     private void applyOne(Entry entry, List<Entry> changes) throws InvalidProtocolBufferException {
@@ -316,7 +292,7 @@ final class Applier<C, R> {
 
     /** Whether there is a state to capture. Apply thread. */
     boolean mayCapture() {
-        return !ended && halt == null && !isOvertaken() && state.index() > 0;
+        return stages.now().hasWholeState() && state.index() > 0;
     }
 
     /** Runs the task between two batches. */
@@ -339,12 +315,13 @@ final class Applier<C, R> {
      */
     void overtake(long index) {
         queue.post(() -> {
+            if (hasEnded()) {
+                return;
+            }
             overtakenBy = Math.max(overtakenBy, index);
-            restorations++;
-            reading = false;
+            stages.moveTo(ApplierStage.RESTORING);
             List<ApplierJob> given = List.copyOf(jobs);
             jobs.clear();
-            rewind.giveUp();
             given.forEach(job -> report(job, List.of()));
         });
     }
@@ -352,9 +329,8 @@ final class Applier<C, R> {
     /** The snapshot has replaced the log: it replaces the state, too, and entries after it are applied after that. */
     void restore(SnapshotMetadata snapshot) {
         queue.post(() -> {
-            if (!ended) {
-                long mayBeApplied = halt == null ? Math.max(state.index(), lastIndexAtStart) : state.index();
-                rewind.undoneBy(snapshot, mayBeApplied).forEach(at -> results().undid(at, at <= state.index()));
+            if (!hasEnded()) {
+                skipping.reportUndoneBy(snapshot);
                 load(snapshot);
             }
         });
@@ -365,119 +341,69 @@ final class Applier<C, R> {
         restoration.begin(snapshot);
     }
 
-    private boolean isOvertaken() {
-        return overtakenBy > restoredTo;
-    }
-
     private void restored(SnapshotMetadata snapshot) {
         restoresSince = null;
         openSessions = state.runtime().sessions().size();
-        if (rewind.isBegunWith(snapshot)) {
-            applyAgain(snapshot.getIndex(), rewind.applyAgainUpTo());
-            return;
-        }
-        settingsBefore = null;
-        restoredTo = snapshot.getIndex();
-        if (halt != null) {
-            halt = null; // the snapshot stands in for the entry that it could not apply
-            node.loop().wake();
-        }
-        results().restored(snapshot, state.roster());
-        answerReads();
-        applyNext();
-    }
-
-    // ----------------------------------------------------------------------------------------- halted, and freed again
-
-    private void halt(Entry entry, Throwable failure) {
-        ApplierHalt at = ApplierHalt.at(settings.logPrefix(), entry, failure);
-        halt = at;
-        LOG.error("{}", at.message(), failure);
-        search = new SkipSearch(entry);
-        reads.fail(at.refusal());
-        node.loop().wake(); // the loop's turn tells the proposals and reads that wait there
-    }
-
-    /** Searches for a committed entry that has every replica pass over the one that cannot be applied. */
-    private void searchForSkip(long durable) {
-        ApplierHalt at = halt;
-        if (at == null || reading || ended || isOvertaken()) {
-            return;
-        }
-        long appliedHere = search.appliedHere(state.runtime());
-        if (appliedHere > 0) {
-            if (!search.hadHalted(settings.id())) {
-                results().undid(appliedHere, true);
-            }
-            rewind(appliedHere, at.index());
-        } else if (durable > search.searchedTo()) {
-            read(search.searchedTo() + 1, durable, this::searched);
-        }
-    }
-
-    private void searched(List<Entry> entries) {
-        Entry found = search.find(entries);
-        if (found == null) {
-            long configuredUpTo = search.configuredUpTo();
-            if (configuredUpTo > 0) {
-                results().halted(List.of(), state.roster(), configuredUpTo);
-            }
-            return;
-        }
-        Entry poison = search.poison();
-        LOG.warn(
-                "{} passes over the entry at index {}, as the one at {} says",
-                settings.logPrefix(),
-                poison.getIndex(),
-                found.getIndex());
-        if (EntryApplication.undone(found) > 0) {
-            rewind(poison.getIndex(), poison.getIndex());
-        } else { // a member up to commit df2b4c16 takes part, which goes on from the state as it is
-            passOver(poison);
-            free();
-        }
-    }
-
-    private void free() {
-        halt = null;
-        node.loop().wake();
-        applyNext();
-    }
-
-    /** Brings the state to what it would be at {@code upTo}, had the entry at {@code index} never come. */
-    private void rewind(long index, long upTo) {
-        settingsBefore = state.runtime().settings();
-        rewind.begin(index, upTo, waitForAnswer(), this::load, () -> {
+        if (stages.now() == ApplierStage.REWINDING) {
+            long last = skipping.haltedIndex();
+            reads.answerFrom(last); // none sees the older state
+            jobs.addFirst(ApplierJob.again(snapshot.getIndex() + 1, last));
+            resume();
+        } else if (!hasEnded() && !rewind.isBegunWith(snapshot)) { // else a leader's snapshot is about to come
             settingsBefore = null;
-            search.giveUp();
-            reading = false;
-        });
+            skipping.free(); // the snapshot stands in for the entry that could not be applied
+            if (snapshot.getIndex() >= overtakenBy) {
+                stages.moveTo(ApplierStage.APPLYING);
+            }
+            listener().restored(snapshot, state.roster());
+            answerReads();
+            applyNext();
+        }
     }
 
-    private void applyAgain(long after, long last) {
-        if (last == 0) { // a leader's snapshot is about to replace all of it
-            return;
+    private void resume() {
+        stages.moveTo(ApplierStage.APPLYING);
+        skipping.free();
+        applyNext();
+    }
+
+    private final class SkipSteps implements Skipping.Steps {
+        @Override
+        public ApplyListener listener() {
+            return Applier.this.listener();
         }
-        reading = false;
-        reads.answerFrom(last); // none sees the older state
-        jobs.addFirst(ApplierJob.again(after + 1, last));
-        free();
+
+        @Override
+        public void load(SnapshotMetadata snapshot) {
+            settingsBefore = sharedSettings();
+            Applier.this.load(snapshot);
+        }
+
+        @Override
+        public void goOnAfter(Entry poison) {
+            passOver(poison);
+            resume();
+        }
     }
 
     private void answerReads() {
-        ApplierHalt at = halt;
-        if (restoration.isUnderWay() || ended) {
+        if (restoration.isUnderWay() || hasEnded()) {
             return;
         }
-        if (at == null) {
-            reads.answerUpTo(state.index());
-        } else {
+        ApplierHalt at = halt();
+        if (at != null) {
             reads.fail(at.refusal());
+        } else if (stages.now() != ApplierStage.HALTED) {
+            reads.answerUpTo(state.index());
         }
     }
 
+    private boolean hasEnded() {
+        return stages.now() == ApplierStage.ENDED;
+    }
+
     private void stop() {
-        ended = true;
+        stages.moveTo(ApplierStage.ENDED);
         jobs.clear();
         restoration.end();
     }

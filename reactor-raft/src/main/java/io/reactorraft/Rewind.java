@@ -1,10 +1,8 @@
 package io.reactorraft;
 
 import io.reactorraft.proto.SnapshotMetadata;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +25,6 @@ final class Rewind {
     private final Set<Long> without = new TreeSet<>();
     private @Nullable Mono<SnapshotMetadata> first;
     private @Nullable SnapshotMetadata begin;
-    private long last;
 
     Rewind(NodeContext node, ReplicatedState state) {
         this.node = node;
@@ -64,61 +61,24 @@ final class Rewind {
         return without.contains(index);
     }
 
-    /**
-     * The state is to become what it would be at {@code upTo} without the entry at {@code index}.
-     *
-     * @param onApplyThread runs what follows, unless it is of no use any more
-     * @param load loads the snapshot to begin with
-     * @param inVain there is none from before that entry
-     */
-    void begin(
-            long index, long upTo, Consumer<Runnable> onApplyThread, Consumer<SnapshotMetadata> load, Runnable inVain) {
+    /** The snapshot to go back to; the default instance if there is none. */
+    Mono<SnapshotMetadata> findStart() {
         Mono<SnapshotMetadata> young = first == null ? Mono.empty() : first.onErrorComplete();
-        node.services()
+        return node.services()
                 .snapshots()
                 .latest(node.groupId())
                 .switchIfEmpty(young)
-                .defaultIfEmpty(SnapshotMetadata.getDefaultInstance())
-                .subscribe(
-                        found -> onApplyThread.accept(() -> {
-                            boolean isBefore = found.getIndex() > 0 && found.getIndex() < index;
-                            if (isBefore) {
-                                without.add(index);
-                                begin = found;
-                                last = upTo;
-                                load.accept(found);
-                            } else {
-                                LOG.error(
-                                        "{} has no snapshot from before index {}, which may have had half its effect"
-                                                + " here: restart this member, or replace it",
-                                        node.settings().logPrefix(),
-                                        index);
-                                inVain.run();
-                            }
-                        }),
-                        node.lifecycle()::fail);
+                .defaultIfEmpty(SnapshotMetadata.getDefaultInstance());
     }
 
-    /** Entries up to {@code upTo} that a leader's snapshot passes over, and that this replica has not passed over. */
-    List<Long> undoneBy(SnapshotMetadata snapshot, long upTo) {
-        return snapshot.getGroup().getPassedOverList().stream()
-                .filter(index -> index <= upTo && index > state.runtime().skippedIndex() && !isWithout(index))
-                .toList();
+    /** This snapshot is about to be loaded, and the entry at {@code index} is to have no effect. */
+    void begin(SnapshotMetadata start, long index) {
+        without.add(index);
+        begin = start;
     }
 
-    /** A snapshot that replaces the whole state is on its way: nothing is to be applied again. */
-    void giveUp() {
-        last = 0;
-    }
-
-    /** Whether this snapshot was loaded for this purpose. */
+    /** Whether this snapshot was loaded for a rewind, and is no leader's. */
     boolean isBegunWith(SnapshotMetadata loaded) {
         return begin != null && begin.getSnapshotId().equals(loaded.getSnapshotId());
-    }
-
-    /** The snapshot is loaded. Up to where entries are to be applied again; 0: none is. */
-    long applyAgainUpTo() {
-        begin = null;
-        return last;
     }
 }

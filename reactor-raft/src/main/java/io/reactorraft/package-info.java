@@ -63,9 +63,12 @@
  * The state, equal on all replicas. What the runtime itself keeps so is in the package io.reactorraft.replicated
  *   Applier                applies committed entries in order, and answers reads
  *   EntryApplication       applies one entry
+ *   ApplierStage           what it does just now; ApplierStages checks each step
+ *   ApplyListener          is told what it has done
  *   ApplierJob             entries that it was given
  *   ApplierHalt            where the applier halted, and why
  *   SkipCheck              whether the group may skip an entry
+ *   Skipping               halts the applier, and frees it again
  *   SkipSearch             searches the log for the entry that frees it
  *   Rewind                 where the state begins anew without an entry
  *   AppliedWork            what follows once entries are applied
