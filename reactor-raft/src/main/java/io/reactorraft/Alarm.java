@@ -20,7 +20,7 @@ public record Alarm(Kind kind, String message) {
          * meanwhile.
          */
         SLOW_APPLY,
-        /** No snapshot can be taken here, so the log grows until the disk is full. */
+        /** No snapshot can be taken here, so the log grows until the disk is full, or no entry can be skipped. */
         SNAPSHOTS_FAIL,
         /** A member cannot be brought up to date. Its leader says so, and the member too if it knows why. */
         MEMBER_BEHIND,

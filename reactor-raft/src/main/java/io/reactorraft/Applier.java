@@ -65,7 +65,7 @@ final class Applier<C, R> {
         this.state = new ReplicatedState(machines);
         this.appended = new AppendedProposals<>(settings.id());
         this.rewind = new Rewind(node, state);
-        this.application = new EntryApplication<>(state, appended, rewind::beforeCommand);
+        this.application = new EntryApplication<>(state, appended);
         this.queue = new SerialQueue(node.threads().apply(), node.lifecycle()::fail);
         this.stages = new ApplierStages(queue, this::fail);
         this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
@@ -116,6 +116,16 @@ final class Applier<C, R> {
     @Nullable
     ApplierHalt halt() {
         return skipping.halt();
+    }
+
+    /** Whether it could undo the entry at which it halted; null if it has not halted, or has yet to find out. Any thread. */
+    ApplierHalt.@Nullable WayBack wayBack() {
+        return skipping.wayBack();
+    }
+
+    /** What keeps entries from being skipped. Any thread. */
+    List<Alarm> alarms() {
+        return rewind.alarms();
     }
 
     /** Why this node takes no commands and answers no reads; null if it does. Any thread. */
@@ -230,13 +240,19 @@ final class Applier<C, R> {
         node.lifecycle().fail(error);
     }
 
-    /** False if the applier halted at one of them. */
+    /** False if the applier has halted at one of them, or has to wait. */
     private boolean applyEntries(ApplierJob job) {
         if (!job.hasNext()) {
             return true;
         }
         long begin = node.nanoTime();
+        boolean beginsBatch = true;
         while (job.hasNext()) {
+            boolean isFirstCommand = rewind.saveBeforeFirstCommand(job.peek());
+            if ((beginsBatch || isFirstCommand) && skipping.looksAhead(job.peek().getIndex())) {
+                return false;
+            }
+            beginsBatch = false;
             Entry entry = job.next();
             try {
                 applyOne(entry, job.changes);
@@ -382,6 +398,11 @@ final class Applier<C, R> {
         @Override
         public void goOnAfter(Entry poison) {
             passOver(poison);
+            resume();
+        }
+
+        @Override
+        public void goOn() {
             resume();
         }
     }

@@ -12,6 +12,13 @@ import io.reactorraft.replicated.OtherStateException;
  */
 record ApplierHalt(String name, long index, String part, Throwable cause) {
 
+    /**
+     * Whether a halted member could undo the entry at which it halted.
+     *
+     * @param obstacle why not; empty: it could
+     */
+    record WayBack(ApplierHalt from, String obstacle) {}
+
     static ApplierHalt at(String name, Entry entry, Throwable cause) {
         String part = EntryApplication.payloadOf(entry).getPart();
         return new ApplierHalt(name, entry.getIndex(), part, cause);

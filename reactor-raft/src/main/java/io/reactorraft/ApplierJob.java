@@ -34,6 +34,10 @@ final class ApplierJob {
         return next < entries.size();
     }
 
+    Entry peek() {
+        return entries.get(next);
+    }
+
     Entry next() {
         return entries.get(next++);
     }

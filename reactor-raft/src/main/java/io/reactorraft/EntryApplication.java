@@ -19,25 +19,19 @@ final class EntryApplication<R> {
     private final ReplicatedState state;
     private final RuntimeState shared;
     private final AppendedProposals<R> proposals;
-    private final Runnable beforeCommand;
     private volatile String part = ""; // that the latest command was for
 
-    EntryApplication(ReplicatedState state, AppendedProposals<R> proposals, Runnable beforeCommand) {
+    EntryApplication(ReplicatedState state, AppendedProposals<R> proposals) {
         this.machines = state.machines();
         this.state = state;
         this.shared = state.runtime();
         this.proposals = proposals;
-        this.beforeCommand = beforeCommand;
     }
 
     /** If this throws, the replica must not go past the entry. The proposer has been told that the outcome is unknown. */
     void apply(Entry entry) throws InvalidProtocolBufferException {
         try {
-            Payload payload = read(entry);
-            if (isCommand(payload)) {
-                beforeCommand.run();
-            }
-            applyPayload(entry, payload);
+            applyPayload(entry, read(entry));
         } catch (Throwable failure) {
             proposals.fail(
                     entry,
@@ -64,6 +58,10 @@ final class EntryApplication<R> {
             shared.sessions()
                     .keep(session, outcome(entry, payload).setRejected(reason).build());
         }
+    }
+
+    static boolean isCommand(Entry entry) {
+        return entry.getType() == EntryType.ENTRY_NORMAL && !entry.getData().isEmpty() && isCommand(payloadOf(entry));
     }
 
     private static boolean isCommand(Payload payload) {

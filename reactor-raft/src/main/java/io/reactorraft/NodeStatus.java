@@ -222,9 +222,10 @@ final class NodeStatus implements RunLoop.Turn {
         if (then == null) {
             return Standing.getDefaultInstance();
         }
-        ApplierHalt halt = applier.halt();
+        ApplierHalt.WayBack wayBack = applier.wayBack();
         return standing.toBuilder()
-                .setHaltedIndex(halt == null ? 0 : halt.index())
+                .setHaltedIndex(wayBack == null ? 0 : wayBack.from().index())
+.setCannotUndo(wayBack == null ? "" : wayBack.obstacle())
                 .setFounding(members.roster().founding())
                 .addAllMembers(members.roster().members().keySet())
                 .setRunId(node.bootId())

@@ -5,6 +5,7 @@ import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.RuntimeState;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -54,10 +55,14 @@ final class PartState {
     }
 
     /** The group begins with the part. What it begins with is kept, because a snapshot from before does not have it. */
-    void begin(int version) {
+    void begin(int version, long index) {
         if (!isUsed) {
-            first.keep(version);
+            first.keep(version, index);
         }
+    }
+
+    Stream<KeptState> kept() {
+        return Stream.of(first, afterEmptySnapshot);
     }
 
     /** The state machine is about to be given something. */
@@ -83,11 +88,11 @@ final class PartState {
     }
 
     /** Replaces it by what a snapshot has of it. */
-    Mono<Void> restore(Part captured, SnapshotContent content) {
+    Mono<Void> restore(Part captured, SnapshotContent content, long index) {
         boolean isNew = !isUsed;
         uses();
         return afterEmptySnapshot
-                .load(content, isNew, Math.max(RuntimeState.FIRST_RULES, captured.getVersion()))
+                .load(content, isNew, Math.max(RuntimeState.FIRST_RULES, captured.getVersion()), index)
                 .onErrorMap(
                         error -> captured.getStateVersion() > knownVersion() && !content.hasFailed(),
                         error -> NewerRulesException.unreadable(

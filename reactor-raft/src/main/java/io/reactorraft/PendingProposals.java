@@ -60,6 +60,7 @@ final class PendingProposals<R> implements RunLoop.Turn {
 
     private volatile @Nullable RaftException refusal;
     private @Nullable ApplierHalt halt;
+    private ApplierHalt.@Nullable WayBack wayBack;
     private long haltedNanos;
 
     PendingProposals(NodeContext node, MemberDirectory members, Applier<?, R> applier, GroupClock clock) {
@@ -144,6 +145,8 @@ final class PendingProposals<R> implements RunLoop.Turn {
     /** While the applier is halted, a leader appends nothing but the entry that frees it. */
     private void noticeHalt() {
         ApplierHalt now = applier.halt();
+        ApplierHalt.WayBack known = applier.wayBack();
+        wayBack = known != null && known.from().equals(now) ? known : null;
         if (!Objects.equals(now, halt)) {
             halt = now;
             haltedNanos = node.nanoTime();
@@ -173,6 +176,8 @@ final class PendingProposals<R> implements RunLoop.Turn {
                 refuse(proposal, objection);
             } else if (isEarly(proposal, node.settings().id())) {
                 awaitPart(proposal);
+            } else if (wayBack == null && proposal.drafts().get(0).getKind() == Payload.Kind.SKIP) {
+                parkOr(proposal, () -> budget.overloaded("the leader still reads its latest snapshot"));
             } else if (proposal.markAppended()) {
                 batch.add(proposal);
                 for (Payload draft : proposal.drafts()) {
@@ -228,7 +233,7 @@ final class PendingProposals<R> implements RunLoop.Turn {
         Payload first = proposal.drafts().get(0);
         ApplierHalt halted = halt;
         if (first.getKind() == Payload.Kind.SKIP) {
-            return skips.objection(first, halted, node.nanoTime() - haltedNanos);
+            return objectionToSkip(first);
         }
         if (halted != null) {
             return halted.refusal();
@@ -246,6 +251,13 @@ final class PendingProposals<R> implements RunLoop.Turn {
         return isDiskFull
                 ? budget.diskFull(node.settings().id(), node.services().log().whyFull())
                 : null;
+    }
+
+    private @Nullable RaftException objectionToSkip(Payload skip) {
+        RaftException objection = skips.objection(skip, halt, node.nanoTime() - haltedNanos);
+        return objection != null || wayBack == null || !rules.undoes()
+                ? objection
+                : skips.objectionToUndo(skip, wayBack);
     }
 
     private @Nullable RaftException tooEarly(Payload first, String leaderId) {

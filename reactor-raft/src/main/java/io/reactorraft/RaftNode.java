@@ -168,7 +168,8 @@ public interface RaftNode<C, R> {
      *
      * <p>Errors: {@link RaftException.Rejected} if the leader has not halted there, or another member is known to have
      * applied the entry. Then the member that halted has to be restarted or replaced. The same error if a voter cannot be
-     * reached: see {@link #skip(long, Set)}. Otherwise as {@link #propose}.
+     * reached: see {@link #skip(long, Set)}. And the same if a voter has no state from before the entry ({@link
+     * Alarm.Kind#SNAPSHOTS_FAIL}). Otherwise as {@link #propose}.
      */
     Mono<Void> skip(long index);
 

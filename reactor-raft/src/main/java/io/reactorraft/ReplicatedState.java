@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -103,6 +104,14 @@ final class ReplicatedState {
         return isElectionOnly() ? StateMachineKind.STATE_MACHINE_NONE : StateMachineKind.STATE_MACHINE_PRESENT;
     }
 
+    /** The states that snapshots may lack. Any thread. */
+    List<KeptState> kept() {
+        return Stream.concat(
+                        Stream.of(first, afterEmptySnapshot),
+                        machines.parts().stream().flatMap(PartState::kept))
+                .toList();
+    }
+
     /** Takes the state machines for this node alone. Any thread. */
     void take(String group, String node) {
         if (!isElectionOnly()) {
@@ -146,7 +155,7 @@ final class ReplicatedState {
             PartState state = machines.part(part.getName(), part.getVersion());
             Integer inForce = before.get(part.getName());
             if (inForce == null) {
-                state.begin(part.getVersion());
+                state.begin(part.getVersion(), index);
             } else if (inForce == RuntimeState.FOUNDED_WITH) {
                 state.begunAnew(part.getVersion());
             }
@@ -304,10 +313,10 @@ final class ReplicatedState {
                     Mono<Void> loaded = group.getStateVersion() == 0
                             ? parts.hasState()
                                     .flatMap(
-                                            has -> has ? restoreMachine(group, parts) : restoreNothing(snapshot, parts))
-                            : restoreMachine(group, parts);
+                                            has -> has ? restoreMachine(snapshot, parts) : restoreNothing(snapshot, parts))
+                            : restoreMachine(snapshot, parts);
                     return loaded.then(parts.wasRead())
-                            .flatMap(end -> restoreParts(group, content, applyThread)
+                            .flatMap(end -> restoreParts(snapshot, content, applyThread)
                                     .then(Mono.<Void>fromCallable(() -> {
                                         restored(snapshot, end);
                                         return null;
@@ -319,7 +328,8 @@ final class ReplicatedState {
                                 StartRefusedException.Kind.NEWER, String.valueOf(tooOld.getMessage()), tooOld));
     }
 
-    private Mono<Void> restoreParts(GroupState group, Flux<ByteBuffer> content, Scheduler applyThread) {
+    private Mono<Void> restoreParts(SnapshotMetadata snapshot, Flux<ByteBuffer> content, Scheduler applyThread) {
+        GroupState group = snapshot.getGroup();
         Map<String, Integer> places = new HashMap<>();
         group.getPartsList().forEach(part -> places.put(part.getName(), places.size()));
         return Flux.fromIterable(machines.parts())
@@ -328,7 +338,7 @@ final class ReplicatedState {
                             return place == null
                                     ? part.beginAgain()
                                     : part.restore(
-                                            group.getParts(place), SnapshotContent.ofPart(content, group, place + 1));
+                                            group.getParts(place), SnapshotContent.ofPart(content, group, place + 1), snapshot.getIndex());
                         })
                         .subscribeOn(applyThread))
                 .then();
@@ -340,7 +350,7 @@ final class ReplicatedState {
         boolean hadCommands = group.hasHadCommands() ? group.getHadCommands() : !isFirst();
         if (!hadCommands) { // the state with which the machine begins is the right one
             if (!hasCommands) {
-                first.keep(RuntimeState.FIRST_RULES);
+                first.keep(RuntimeState.FIRST_RULES, snapshot.getIndex());
             }
             return isUsed && !isElectionOnly() ? first.restore("a state machine") : Mono.empty();
         }
@@ -350,7 +360,7 @@ final class ReplicatedState {
                     "the snapshot at index " + snapshot.getIndex() + " lacks the state of the state machine: a member"
                             + " without one took it, after commands. Replace this member"));
         }
-        return restoreMachine(group, parts)
+        return restoreMachine(snapshot, parts)
                 .onErrorMap(
                         error -> !parts.hasFailed() && !(error instanceof NewerRulesException),
                         error -> new StartRefusedException(
@@ -361,7 +371,8 @@ final class ReplicatedState {
                                 error));
     }
 
-    private Mono<Void> restoreMachine(GroupState group, SnapshotContent parts) {
+    private Mono<Void> restoreMachine(SnapshotMetadata snapshot, SnapshotContent parts) {
+        GroupState group = snapshot.getGroup();
         if (isElectionOnly() && group.getTakesCommands()) {
             return Mono.error(new NewerRulesException(
                     "the snapshot holds the state of a state machine, and this member was built without one"));
@@ -370,7 +381,7 @@ final class ReplicatedState {
         isUsed = true;
         hasCommands |= !group.hasHadCommands() || group.getHadCommands();
         return afterEmptySnapshot
-                .load(parts, isNew, Math.max(RuntimeState.FIRST_RULES, RuntimeState.rulesOf(group)))
+                .load(parts, isNew, Math.max(RuntimeState.FIRST_RULES, RuntimeState.rulesOf(group)), snapshot.getIndex())
                 .onErrorMap(
                         error -> group.getStateVersion() > knownRules && !parts.hasFailed(),
                         error -> NewerRulesException.unreadable(

@@ -1,11 +1,14 @@
 package io.reactorraft;
 
+import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -15,45 +18,87 @@ import reactor.core.publisher.Mono;
  * <p>A young group has no snapshot yet. So the state before the first command is saved. No mark names that file, so it goes with the first
  * snapshot that has one, or at the next start.
  *
- * <p><b>Threads.</b> Apply thread only.
+ * <p><b>Threads.</b> Apply thread, but for {@link #failure} and {@link #alarms}.
  */
 final class Rewind {
     private static final Logger LOG = LoggerFactory.getLogger(Rewind.class);
 
     private final NodeContext node;
     private final ReplicatedState state;
+    private final List<KeptState> kept;
     private final Set<Long> without = new TreeSet<>();
     private @Nullable Mono<SnapshotMetadata> first;
+    private volatile @Nullable Throwable firstFailure;
     private @Nullable SnapshotMetadata begin;
+
+    /** The snapshot to go back to, or else the obstacle in words. */
+    record Start(@Nullable SnapshotMetadata snapshot, String obstacle) {}
 
     Rewind(NodeContext node, ReplicatedState state) {
         this.node = node;
         this.state = state;
+        this.kept = state.kept();
     }
 
-    /** A command is about to be applied. */
-    void beforeCommand() {
-        if (first != null) {
-            return;
+    /** Saves the state if there is no snapshot, and this entry is the first command. Answers whether it is the first command. */
+    boolean saveBeforeFirstCommand(Entry next) {
+        if (first != null || !EntryApplication.isCommand(next)) {
+            return false;
         }
-        first = Mono.empty();
-        if (node.services().log().snapshotMark(node.groupId()).getIndex() > 0) {
-            return;
-        }
+        Mono<SnapshotMetadata> saved = mark().getIndex() > 0 ? Mono.empty() : save();
+        first = saved;
+        saved.subscribe(snapshot -> {}, this::notSaved);
+        return true;
+    }
+
+    private Mono<SnapshotMetadata> save() {
         try {
             ReplicatedState.Captured captured = state.capture(node.groupId());
-            first = node.services()
+            return node.services()
                     .snapshots()
                     .save(captured.metadata(), captured.content())
                     .cache();
-            first.subscribe(saved -> {}, this::notSaved);
         } catch (Throwable failed) { // the command can be applied all the same
-            notSaved(failed);
+            return Mono.error(failed);
         }
     }
 
     private void notSaved(Throwable why) {
-        LOG.debug("{} has not saved its first state", node.settings().logPrefix(), why);
+        firstFailure = why;
+        if (node.lifecycle().refusal() == null) { // a stop ends the save, too
+            LOG.warn("{} {}", node.settings().logPrefix(), message(why), why);
+        }
+    }
+
+    /** The latest snapshot that counts. */
+    SnapshotMetadata mark() {
+        return node.services().log().snapshotMark(node.groupId());
+    }
+
+    /** Why no state could be saved to go back to; null if one was, or a snapshot has taken its place. Any thread. */
+    @Nullable
+    Throwable failure() {
+        Throwable failure = firstFailure;
+        if (failure != null && mark().getIndex() == 0) {
+            return failure;
+        }
+        for (KeptState each : kept) {
+            if (each.failureFor(0) != null && each.failureFor(mark().getIndex()) != null) { // the mark is seldom needed
+                return each.failureFor(0);
+            }
+        }
+        return null;
+    }
+
+    /** Any thread. */
+    List<Alarm> alarms() {
+        Throwable failure = failure();
+        return failure == null ? List.of() : List.of(new Alarm(Alarm.Kind.SNAPSHOTS_FAIL, message(failure)));
+    }
+
+    private static String message(Throwable failure) {
+        return "could not save its state before the first command, so no entry can be skipped until it has taken a"
+                + " snapshot. Call snapshot() on this member. The cause: " + failure;
     }
 
     /** Whether this entry is to have no effect. */
@@ -61,19 +106,27 @@ final class Rewind {
         return without.contains(index);
     }
 
-    /** The snapshot to go back to; the default instance if there is none. */
-    Mono<SnapshotMetadata> findStart() {
-        Mono<SnapshotMetadata> young = first == null ? Mono.empty() : first.onErrorComplete();
+    /** The entry at this index is to have no effect. */
+    void leaveOut(long index) {
+        without.add(index);
+    }
+
+    /** Finds a whole state from before the entry at this index. Never fails. */
+    Mono<Start> findStart(long index) {
         return node.services()
                 .snapshots()
                 .latest(node.groupId())
-                .switchIfEmpty(young)
-                .defaultIfEmpty(SnapshotMetadata.getDefaultInstance());
+                .switchIfEmpty(first == null || mark().getIndex() > 0 ? Mono.empty() : first)
+                .filter(found -> found.getIndex() > 0 && found.getIndex() < index)
+                .delayUntil(found -> Flux.fromIterable(kept).concatMap(each -> each.awaitFor(found.getIndex())))
+                .map(found -> new Start(found, ""))
+                .defaultIfEmpty(new Start(null, "it has no snapshot from before that entry"))
+                .onErrorResume(failed ->
+                        Mono.just(new Start(null, "its state from before could not be saved or read: " + failed)));
     }
 
-    /** This snapshot is about to be loaded, and the entry at {@code index} is to have no effect. */
-    void begin(SnapshotMetadata start, long index) {
-        without.add(index);
+    /** This snapshot is about to be loaded. */
+    void beginWith(SnapshotMetadata start) {
         begin = start;
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the group may skip an entry ({@link RaftNode#skip}). A member that has applied the entry may have acknowledged it. So
- * every voter must say that it has halted there, unless the operator has named that voter.
+ * every voter must say that it has halted there, and that it can undo the entry, unless the operator has named that voter.
  *
  * <p><b>Threads.</b> Loop only.
  */
@@ -74,6 +74,28 @@ final class SkipCheck {
             return null;
         }
         return objectionOfVoters(skip, positions(skip.getSkippedIndex()));
+    }
+
+    /** Why an {@code UNDO} would halt a voter for good; null if it would not. */
+    @Nullable
+    RaftException objectionToUndo(Payload skip, ApplierHalt.WayBack own) {
+        if (!own.obstacle().isEmpty()) {
+            return cannotUndo(skip, "the leader " + node.settings().id(), own.obstacle(), "");
+        }
+        Map<String, PeerStatus> statuses = statuses();
+        for (String id : unnamedVoters(skip, those(positions(skip.getSkippedIndex()), Position.HALTED))) {
+            Standing standing = standing(statuses.get(id));
+            if (standing != null && !standing.getCannotUndo().isEmpty()) {
+                return cannotUndo(skip, id, standing.getCannotUndo(), ". Or name that voter as absent in the skip");
+            }
+        }
+        return null;
+    }
+
+    private static RaftException cannotUndo(Payload skip, String who, String obstacle, String otherRemedy) {
+        return new RaftException.Rejected(who + " could not undo the entry at index " + skip.getSkippedIndex()
+                + ", because " + obstacle + ". Remove that cause and restart the member, or correct the state machine"
+                + " so that it applies the entry" + otherRemedy);
     }
 
     /** This leader, and the members that say that they have halted at the entry. */

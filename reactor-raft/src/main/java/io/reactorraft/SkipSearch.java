@@ -52,11 +52,6 @@ final class SkipSearch {
         return undone > 0 && !isInVain && !state.isPassedOver(undone) ? undone : 0;
     }
 
-    /** Whether this member had halted at the entry that the poison undoes, and has applied that entry only since a restart. */
-    boolean hadHalted(String memberId) {
-        return EntryApplication.payloadOf(poison).getHaltedList().contains(memberId);
-    }
-
     /** The state cannot be brought back. */
     void giveUp() {
         isInVain = true;

@@ -2,6 +2,7 @@ package io.reactorraft;
 
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.LogStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -10,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Halts the {@link Applier} in front of an entry, and frees it once the log has every replica pass over that entry ({@link RaftNode#skip}).
  *
- * <p><b>Threads.</b> Apply thread, but for {@link #halt}.
+ * <p><b>Threads.</b> Apply thread, but for {@link #halt} and {@link #wayBack}.
  */
 final class Skipping {
     private static final Logger LOG = LoggerFactory.getLogger(Skipping.class);
@@ -22,7 +23,10 @@ final class Skipping {
     private final Steps applier;
     private volatile @Nullable ApplierHalt halt;
     private SkipSearch search = new SkipSearch(Entry.getDefaultInstance()); // of the latest halt
+    private volatile ApplierHalt.@Nullable WayBack wayBack;
+    private SnapshotMetadata examinedMark = SnapshotMetadata.getDefaultInstance();
     private long lastIndexAtStart;
+    private long lookedAheadTo;
 
     /** What the applier does on the way. */
     interface Steps {
@@ -33,6 +37,8 @@ final class Skipping {
 
         /** Passes over the entry, and goes on from the state as it is. */
         void goOnAfter(Entry poison);
+
+        void goOn();
     }
 
     Skipping(NodeContext node, ReplicatedState state, ApplierStages stages, Rewind rewind, Steps applier) {
@@ -61,7 +67,61 @@ final class Skipping {
         LOG.error("{}", at.message(), failure);
         search = new SkipSearch(entry);
         node.loop().wake(); // the loop's turn tells the proposals and reads that wait there
+        examineWayBack(at);
         return at;
+    }
+
+    /** Null while the applier has not halted, or has yet to find out. Any thread. */
+    ApplierHalt.@Nullable WayBack wayBack() {
+        ApplierHalt.WayBack known = wayBack;
+        return known != null && known.from().equals(halt) ? known : null;
+    }
+
+    private void examineWayBack(ApplierHalt at) {
+        examinedMark = rewind.mark();
+        rewind.findStart(at.index())
+                .filter(start -> at.equals(halt))
+                .subscribe(start -> wayBack = new ApplierHalt.WayBack(at, start.obstacle()), node.lifecycle()::fail);
+    }
+
+    /**
+     * A member without a state to go back to must not try an entry that is undone already. So it first searches the committed entries after
+     * {@code next}, and then goes on. Answers whether it does so now.
+     */
+    boolean looksAhead(long next) {
+        if (rewind.failure() == null) {
+            return false;
+        }
+        LogStore log = node.services().log();
+        long from = Math.max(next, lookedAheadTo) + 1;
+        long last = Math.min(
+                log.hardState(node.groupId()).getCommit(),
+                log.view(node.groupId()).lastIndex());
+        if (from > last) {
+            return false;
+        }
+        stages.await(ApplierStage.READING, Applier.read(node, from, last), entries -> {
+            lookedAheadTo = entries.isEmpty() ? last : entries.get(entries.size() - 1).getIndex();
+            entries.forEach(this::leaveOutWhatIsUndoneBy);
+            applier.goOn();
+        });
+        return true;
+    }
+
+    /** An entry that this member may have acknowledged before its restart is tried again, so that the alarm for it is not missed. */
+    private void leaveOutWhatIsUndoneBy(Entry entry) {
+        long undone = EntryApplication.undone(entry);
+        boolean isNews = undone <= lastIndexAtStart && entry.getIndex() > lastIndexAtStart;
+        if (undone > state.index() && (!isNews || hadHalted(entry))) {
+            rewind.leaveOut(undone);
+        }
+    }
+
+    /** Whether this member had halted at the entry that the {@code UNDO} names. */
+    private boolean hadHalted(Entry undo) {
+        return EntryApplication.payloadOf(undo)
+                .getHaltedList()
+                .contains(node.settings().id());
     }
 
     /** See {@link SkipSearch#configuredUpTo}. */
@@ -79,12 +139,16 @@ final class Skipping {
 
     /** Searches the committed entries up to {@code durable} for a skip. */
     void search(long durable) {
-        if (stages.now() != ApplierStage.HALTED || halt == null) {
+        ApplierHalt at = halt;
+        if (stages.now() != ApplierStage.HALTED || at == null) {
             return;
+        }
+        if (!rewind.mark().equals(examinedMark)) { // a snapshot was under way
+            examineWayBack(at);
         }
         long appliedHere = search.appliedHere(state.runtime());
         if (appliedHere > 0) {
-            if (!search.hadHalted(node.settings().id())) {
+            if (!hadHalted(search.poison())) {
                 applier.listener().undid(appliedHere, true);
             }
             rewind(appliedHere);
@@ -97,10 +161,7 @@ final class Skipping {
         stages.moveTo(ApplierStage.HALTED);
         Entry found = search.find(entries);
         if (found == null) {
-            long configuredUpTo = search.configuredUpTo();
-            if (configuredUpTo > 0) {
-                applier.listener().halted(List.of(), state.roster(), configuredUpTo);
-            }
+            reportConfiguration();
             return;
         }
         Entry poison = search.poison();
@@ -116,21 +177,32 @@ final class Skipping {
         }
     }
 
+    /** A member that stays halted must still be able to stand for election. */
+    private void reportConfiguration() {
+        long configuredUpTo = search.configuredUpTo();
+        if (configuredUpTo > 0) {
+            applier.listener().halted(List.of(), state.roster(), configuredUpTo);
+        }
+    }
+
     /** Loads a state from before the entry at {@code index}. The applier then applies the log again, without that entry. */
     private void rewind(long index) {
-        stages.await(ApplierStage.REWINDING, rewind.findStart(), start -> {
-            if (start.getIndex() > 0 && start.getIndex() < index) {
-                rewind.begin(start, index);
-                applier.load(start);
+        stages.await(ApplierStage.REWINDING, rewind.findStart(index), start -> {
+            SnapshotMetadata snapshot = start.snapshot();
+            if (snapshot != null) {
+                rewind.leaveOut(index);
+                rewind.beginWith(snapshot);
+                applier.load(snapshot);
                 return;
             }
             LOG.error(
-                    "{} has no snapshot from before index {}, which may have had half its effect here: restart this"
-                            + " member, or replace it",
+                    "{} cannot undo the entry at index {}, because {}. Restart this member, and replace it if it halts again",
                     node.settings().logPrefix(),
-                    index);
+                    index,
+                    start.obstacle());
             search.giveUp();
             stages.moveTo(ApplierStage.HALTED);
+            reportConfiguration();
         });
     }
 

@@ -100,11 +100,15 @@ final class SnapshotTaker {
         return transfers;
     }
 
-    /** Why the log grows, or members cannot be brought up to date. Any thread. */
+    /** Why the log grows, members cannot be brought up to date, or no entry can be skipped. Any thread. */
     List<Alarm> alarms() {
         UnderWay now = underWay.get();
         List<Alarm> ofOwn = alarm.alarms(now == null ? null : now.progressNanos.get(), node.nanoTime());
-        return ofOwn.isEmpty() ? transfers.alarms(applier.state().index()) : ofOwn;
+        if (!ofOwn.isEmpty()) {
+            return ofOwn;
+        }
+        List<Alarm> ofTransfers = transfers.alarms(applier.state().index());
+        return ofTransfers.isEmpty() ? applier.alarms() : ofTransfers;
     }
 
     /** Whether a snapshot is being taken here. Any thread. */

@@ -115,6 +115,46 @@ class SkipCheckTest {
         assertThat(refused.error()).hasMessageContaining("cannot be reached").hasMessageContaining(away);
     }
 
+    @Test
+    void aSkipIsRefusedWhileNoMemberHasAStateFromBefore() {
+        ALL.forEach(id -> cluster.machine(id).failToCapture(new IllegalStateException("still empty")));
+        long index = haltAt(HALF);
+        long last = cluster.node(haltedLeader()).status().lastIndex();
+        assertThat(skip("n1", index, "n1", "n2", "n3").error())
+                .isInstanceOf(RaftException.Rejected.class)
+                .hasMessageContaining("could not undo the entry at index " + index)
+                .hasMessageContaining("still empty");
+        assertThat(cluster.node(haltedLeader()).status().lastIndex()).isEqualTo(last);
+    }
+
+    @Test
+    void aVoterWithoutAStateFromBeforeMustBeNamedAndFollowsAfterARestart() {
+        cluster.machine("n3").failToCapture(new IllegalStateException("still empty"));
+        long index = haltAt(HALF);
+        Told.of(cluster.node("n1").transferLeadership("n1"));
+        cluster.pass(ELECTIONS);
+        assertThat(skip("n1", index).error()).hasMessageStartingWith("n3 could not undo the entry");
+        assertSkipped(skip("n1", index, "n3"));
+        assertThat(cluster.node("n3").status().alarms()).anyMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
+
+        cluster.kill("n3");
+        cluster.start("n3");
+        cluster.machine("n3").failToCapture(new IllegalStateException("still empty"));
+        cluster.pass(ELECTIONS);
+        assertThat(cluster.applied("n3")).containsExactly("before");
+        assertThat(cluster.node("n3").status().alarms()).noneMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
+    }
+
+    @Test
+    void aSkipIsRefusedIfTheOnlySnapshotIsDamaged() {
+        Told.of(cluster.node("n1").propose("first")).after(cluster).value();
+        ALL.forEach(id -> {
+            Told.of(cluster.node(id).snapshot()).after(cluster).value();
+            cluster.snapshots(id).damageAll();
+        });
+        assertThat(skip("n1", haltAt(HALF)).error()).hasMessageContaining("could not undo the entry");
+    }
+
     private String haltedLeader() {
         return ALL.stream()
                 .flatMap(id ->

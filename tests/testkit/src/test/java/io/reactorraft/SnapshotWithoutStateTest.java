@@ -107,6 +107,27 @@ class SnapshotWithoutStateTest {
         assertThat(counter.value).isEqualTo(5);
     }
 
+    @Test
+    void aSkipIsRefusedIfTheStateThatASnapshotLacksCouldNotBeKept() {
+        RaftNode<Void, Void> before = start(new ElectionOnly(), Map.of());
+        Told.of(before.snapshot()).after(cluster).value();
+        stop(before);
+        RaftNode<Long, Long> node = start(
+                new Counter() {
+                    @Override
+                    public Flux<ByteBuffer> snapshot() {
+                        return Flux.error(new IllegalStateException("still empty"));
+                    }
+                },
+                Map.of());
+        assertThat(node.status().alarms()).extracting(Alarm::kind).containsExactly(Alarm.Kind.SNAPSHOTS_FAIL);
+        Told.of(node.propose(POISON));
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(Told.of(node.skip(node.status().lastIndex())).after(cluster).error())
+                .isInstanceOf(RaftException.Rejected.class)
+                .hasMessageContaining("still empty");
+    }
+
     private void found(RaftNodeBuilder<?, ?> builder, Flux<ByteBuffer> own, Flux<ByteBuffer> visitors) {
         Told<Void> founded = Told.of(builder.part("visitors", new Visitors())
                         .clusterId("simulated")

@@ -75,6 +75,16 @@ class UndoneEntryTest {
     void aStateMachineThatCannotSaveItsFirstStateTakesCommandsAllTheSame() {
         ALL.forEach(id -> cluster.machine(id).failToCapture(new AssertionError("not written yet")));
         propose("before");
+        cluster.pass(SECOND);
+        for (String id : ALL) {
+            assertThat(cluster.node(id).status().alarms()).singleElement().satisfies(alarm -> {
+                assertThat(alarm.kind()).isEqualTo(Alarm.Kind.SNAPSHOTS_FAIL);
+                assertThat(alarm.message()).contains("no entry can be skipped", "not written yet");
+            });
+            cluster.machine(id).failToCapture(null);
+            Told.of(cluster.node(id).snapshot()).after(cluster).value();
+        }
+        skipPoison(HALF);
         assertThatAllApplied(List.of("before"));
     }
 
