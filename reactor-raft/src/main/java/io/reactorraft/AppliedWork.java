@@ -5,6 +5,7 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.Roster;
 import java.util.List;
+import reactor.core.publisher.Mono;
 
 /**
  * What follows from work that the apply thread has done: the core hears of it, changes of the members take effect, and a snapshot
@@ -43,6 +44,11 @@ final class AppliedWork implements ApplyListener {
             }
             parts.members().membersChanged(roster);
         });
+    }
+
+    @Override
+    public Mono<Void> beforeRewind() {
+        return parts.snapshots().settle();
     }
 
     /** A member that reads of the time before it joined has acknowledged nothing. */

@@ -249,7 +249,8 @@ final class Applier<C, R> {
         boolean beginsBatch = true;
         while (job.hasNext()) {
             boolean isFirstCommand = rewind.saveBeforeFirstCommand(job.peek());
-            if ((beginsBatch || isFirstCommand) && skipping.looksAhead(job.peek().getIndex())) {
+            if ((beginsBatch || isFirstCommand)
+                    && skipping.looksAhead(job.peek().getIndex())) {
                 return false;
             }
             beginsBatch = false;

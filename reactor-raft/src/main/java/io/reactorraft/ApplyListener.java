@@ -5,6 +5,7 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.Roster;
 import java.util.List;
+import reactor.core.publisher.Mono;
 
 /** Is told what the {@link Applier} has done, on the apply thread. */
 interface ApplyListener {
@@ -19,6 +20,9 @@ interface ApplyListener {
 
     /** The applier has halted after these changes of the configuration, and no further change stands up to this index. */
     void halted(List<Entry> changes, Roster roster, long index);
+
+    /** The state is about to go back to the latest snapshot. Completes once no snapshot of the present state can become the latest one. */
+    Mono<Void> beforeRewind();
 
     /** The state loses an entry that was applied here. If that is not certain, it may have been applied before a restart. */
     void undid(long index, boolean isCertain);

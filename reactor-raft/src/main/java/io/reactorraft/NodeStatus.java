@@ -225,7 +225,7 @@ final class NodeStatus implements RunLoop.Turn {
         ApplierHalt.WayBack wayBack = applier.wayBack();
         return standing.toBuilder()
                 .setHaltedIndex(wayBack == null ? 0 : wayBack.from().index())
-.setCannotUndo(wayBack == null ? "" : wayBack.obstacle())
+                .setCannotUndo(wayBack == null ? "" : wayBack.obstacle())
                 .setFounding(members.roster().founding())
                 .addAllMembers(members.roster().members().keySet())
                 .setRunId(node.bootId())

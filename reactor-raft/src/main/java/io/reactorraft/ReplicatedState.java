@@ -312,8 +312,8 @@ final class ReplicatedState {
                     SnapshotContent parts = SnapshotContent.ofApplication(content, group);
                     Mono<Void> loaded = group.getStateVersion() == 0
                             ? parts.hasState()
-                                    .flatMap(
-                                            has -> has ? restoreMachine(snapshot, parts) : restoreNothing(snapshot, parts))
+                                    .flatMap(has ->
+                                            has ? restoreMachine(snapshot, parts) : restoreNothing(snapshot, parts))
                             : restoreMachine(snapshot, parts);
                     return loaded.then(parts.wasRead())
                             .flatMap(end -> restoreParts(snapshot, content, applyThread)
@@ -338,7 +338,9 @@ final class ReplicatedState {
                             return place == null
                                     ? part.beginAgain()
                                     : part.restore(
-                                            group.getParts(place), SnapshotContent.ofPart(content, group, place + 1), snapshot.getIndex());
+                                            group.getParts(place),
+                                            SnapshotContent.ofPart(content, group, place + 1),
+                                            snapshot.getIndex());
                         })
                         .subscribeOn(applyThread))
                 .then();
@@ -381,7 +383,11 @@ final class ReplicatedState {
         isUsed = true;
         hasCommands |= !group.hasHadCommands() || group.getHadCommands();
         return afterEmptySnapshot
-                .load(parts, isNew, Math.max(RuntimeState.FIRST_RULES, RuntimeState.rulesOf(group)), snapshot.getIndex())
+                .load(
+                        parts,
+                        isNew,
+                        Math.max(RuntimeState.FIRST_RULES, RuntimeState.rulesOf(group)),
+                        snapshot.getIndex())
                 .onErrorMap(
                         error -> group.getStateVersion() > knownRules && !parts.hasFailed(),
                         error -> NewerRulesException.unreadable(

@@ -7,6 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
 
 /**
  * Halts the {@link Applier} in front of an entry, and frees it once the log has every replica pass over that entry ({@link RaftNode#skip}).
@@ -101,7 +102,8 @@ final class Skipping {
             return false;
         }
         stages.await(ApplierStage.READING, Applier.read(node, from, last), entries -> {
-            lookedAheadTo = entries.isEmpty() ? last : entries.get(entries.size() - 1).getIndex();
+            lookedAheadTo =
+                    entries.isEmpty() ? last : entries.get(entries.size() - 1).getIndex();
             entries.forEach(this::leaveOutWhatIsUndoneBy);
             applier.goOn();
         });
@@ -187,7 +189,8 @@ final class Skipping {
 
     /** Loads a state from before the entry at {@code index}. The applier then applies the log again, without that entry. */
     private void rewind(long index) {
-        stages.await(ApplierStage.REWINDING, rewind.findStart(index), start -> {
+        Mono<Rewind.Start> found = applier.listener().beforeRewind().then(Mono.defer(() -> rewind.findStart(index)));
+        stages.await(ApplierStage.REWINDING, found, start -> {
             SnapshotMetadata snapshot = start.snapshot();
             if (snapshot != null) {
                 rewind.leaveOut(index);

@@ -7,6 +7,7 @@ import io.reactorraft.spi.Metric;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,9 +72,13 @@ final class SnapshotTaker {
      * A snapshot that is being taken: it is told to those who wait, or given up.
      *
      * @param progressNanos when the store took a buffer of it; null: it is not being saved yet
+     * @param isDecided set by whoever comes first: the mark of the saved snapshot, or {@link #settle}
      */
     private record UnderWay(
-            Sinks.One<SnapshotMeta> told, Sinks.Empty<Void> givenUp, AtomicReference<@Nullable Long> progressNanos) {}
+            Sinks.One<SnapshotMeta> told,
+            Sinks.Empty<Void> givenUp,
+            AtomicReference<@Nullable Long> progressNanos,
+            AtomicBoolean isDecided) {}
 
     SnapshotTaker(NodeContext node, Applier<?, ?> applier) {
         this.node = node;
@@ -215,7 +220,7 @@ final class SnapshotTaker {
                     return Mono.just(meta(newest.snapshot));
                 });
             }
-            UnderWay mine = new UnderWay(Sinks.one(), Sinks.empty(), new AtomicReference<>());
+            UnderWay mine = new UnderWay(Sinks.one(), Sinks.empty(), new AtomicReference<>(), new AtomicBoolean());
             UnderWay others = underWay.compareAndExchange(null, mine);
             if (others == null) {
                 run(mine);
@@ -290,7 +295,9 @@ final class SnapshotTaker {
                 .save(
                         captured.metadata(),
                         captured.content().doOnNext(buffer -> which.progressNanos.set(node.nanoTime())))
-                .flatMap(this::mark)
+                .flatMap(saved -> which.isDecided.getAndSet(true)
+                        ? discard(saved).then(Mono.<SnapshotMetadata>never())
+                        : mark(saved))
                 .flatMap(saved -> {
                     Last newest = new Last(saved, captured.logBytes());
                     last = newest;
@@ -308,10 +315,11 @@ final class SnapshotTaker {
                 .thenReturn(saved)
                 .onErrorResume(
                         refused -> refused instanceof DiskFullException || refused instanceof IllegalArgumentException,
-                        refused -> services.snapshots()
-                                .discard(saved)
-                                .onErrorComplete()
-                                .then(Mono.error(refused)));
+                        refused -> discard(saved).then(Mono.error(refused)));
+    }
+
+    private Mono<Void> discard(SnapshotMetadata saved) {
+        return services.snapshots().discard(saved).onErrorComplete();
     }
 
     /** Deletes older snapshots and the part of the log that this one replaces. */
@@ -333,11 +341,29 @@ final class SnapshotTaker {
     void giveUp() {
         UnderWay now = underWay.get();
         if (now != null) {
-            now.told.tryEmitError(new RaftException.Overloaded(
-                    "a snapshot of the leader's takes the place of the state that was being saved",
-                    settings.config().electionTimeout()));
-            now.givenUp.tryEmitEmpty();
+            giveUp(now, "a snapshot of the leader's takes the place of the state that was being saved");
         }
+    }
+
+    /**
+     * Gives up a snapshot that is being saved, because it may hold an entry that is about to be undone. If the log is being marked with it
+     * already, waits for the end.
+     */
+    Mono<Void> settle() {
+        UnderWay now = underWay.get();
+        if (now == null) {
+            return Mono.empty();
+        }
+        if (!now.isDecided.getAndSet(true)) {
+            giveUp(now, "an entry is being skipped, and the state that was being saved may hold it");
+        }
+        return now.told.asMono().onErrorComplete().then();
+    }
+
+    private void giveUp(UnderWay which, String why) {
+        which.told.tryEmitError(
+                new RaftException.Overloaded(why, settings.config().electionTimeout()));
+        which.givenUp.tryEmitEmpty();
     }
 
     /** A follower needs the log after the snapshot that it gets, or it would need another snapshot at once. */

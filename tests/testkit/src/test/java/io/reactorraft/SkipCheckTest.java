@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** A skip never takes an acknowledged write away in silence, and never halts the group for good. */
 class SkipCheckTest {
@@ -153,6 +154,27 @@ class SkipCheckTest {
             cluster.snapshots(id).damageAll();
         });
         assertThat(skip("n1", haltAt(HALF)).error()).hasMessageContaining("could not undo the entry");
+    }
+
+    @Test
+    void aSnapshotThatIsBeingSavedDoesNotBringAnUndoneEntryBack() {
+        long index = acknowledgedByN1Alone();
+        Sinks.Empty<Void> slowDisk = Sinks.empty();
+        cluster.snapshots("n1").savesAfter(slowDisk.asMono());
+        Told<SnapshotMeta> withTheEntry = Told.of(cluster.node("n1").snapshot()).after(cluster);
+        cluster.network.isolate("n1");
+        cluster.pass(ELECTIONS);
+        assertSkipped(skip("n2", index, "n1"));
+        cluster.network.heal();
+        cluster.pass(ELECTIONS);
+        slowDisk.tryEmitEmpty();
+        cluster.pass(ELECTIONS);
+        assertThat(withTheEntry.error()).isInstanceOf(RaftException.Overloaded.class);
+
+        cluster.kill("n1");
+        cluster.start("n1");
+        cluster.pass(ELECTIONS);
+        assertThat(cluster.applied("n1")).containsExactly("before");
     }
 
     private String haltedLeader() {
