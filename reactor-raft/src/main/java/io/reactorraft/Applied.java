@@ -9,11 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param index the index of its entry
  * @param result what the state machine answered
  */
-public record Applied<R extends @Nullable Object>(long term, long index, R result) {
-
-    /** The result is null if the state machine answered that. */
-    @SuppressWarnings("NullAway")
-    static <R> Applied<R> of(long term, long index, @Nullable R result) {
-        return new Applied<>(term, index, result);
-    }
-}
+public record Applied<R extends @Nullable Object>(long term, long index, R result) {}

@@ -193,7 +193,7 @@ final class CommandStream<C, R> extends Flux<Applied<R>> {
                 }
                 next.add(waiting.remove());
             }
-            return PeerRequests.asStream(next);
+            return ForwardedProposals.asStream(next);
         }
 
         private void propose() {
@@ -225,7 +225,7 @@ final class CommandStream<C, R> extends Flux<Applied<R>> {
                 answered = 0;
                 proposal = null;
             }
-            actual.onNext(Applied.of(term, index, result));
+            actual.onNext(PendingProposal.answer(term, index, result));
             if (proposal == null) {
                 post(this::proposeNext);
             }

@@ -77,8 +77,7 @@ final class Departure {
         boolean readsOn = core.appliedIndex() > appliedBefore; // and may come to where it was added again
         appliedBefore = core.appliedIndex();
         ticksRemoved = removed && !readsOn ? ticksRemoved + 1 : 0;
-        boolean isPatienceOver =
-                ticksRemoved > FAREWELL_TIMEOUTS * node.config().electionTicks();
+        boolean isPatienceOver = ticksRemoved > FAREWELL_TIMEOUTS * Ticker.electionTicks(node.config());
         if (removed
                 && (isPatienceOver
                         || refusals.isRemovedFor(members.roster().confState().getVotersList()))) {
@@ -125,7 +124,7 @@ final class Departure {
                                 .map(io.reactorraft.Member::id)
                                 .anyMatch(otherGroups::includes));
         ticksApart = apart ? ticksApart + 1 : 0;
-        if (ticksApart > APART_TIMEOUTS * settings.config().electionTicks()) {
+        if (ticksApart > APART_TIMEOUTS * Ticker.electionTicks(settings.config())) {
             String others = otherGroups.names();
             StartRefusedException why = claimed
                     ? new StartRefusedException(

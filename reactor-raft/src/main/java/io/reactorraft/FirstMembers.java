@@ -72,7 +72,7 @@ final class FirstMembers {
             noteCaller(peer);
         });
         this.others = own.getFoundersList().stream()
-                .map(io.reactorraft.Member::of)
+                .map(MemberProtos::toApi)
                 .filter(each -> !each.id().equals(settings.id()))
                 .toList();
         this.patientRounds = 2 * settings.config().electionTimeout().toMillis() / PAUSE.toMillis();
@@ -155,7 +155,7 @@ final class FirstMembers {
 
     /** @param id of the member that is meant; empty: whoever answers */
     private Mono<Answer> ask(String name, String id, String address) {
-        return PeerRequests.ping(node, address)
+        return PeerCalls.ping(node, address)
                 .timeout(
                         settings.config().electionTimeout(),
                         Mono.error(() -> new NotSentException("no answer")),

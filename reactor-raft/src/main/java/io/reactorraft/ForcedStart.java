@@ -53,7 +53,7 @@ final class ForcedStart {
                 .filter(entry -> entry.getType() == EntryType.ENTRY_CONF_CHANGE_V2)
                 .toList();
         long before = changes.stream()
-                .map(change -> MembershipPlan.toldBy(change).getGeneration())
+                .map(change -> MemberEntries.toldBy(change).getGeneration())
                 .reduce(log.snapshotMark(settings.groupId()).getGroup().getGeneration(), Math::max);
         return finishBegun(changes, self).then(Mono.defer(() -> forceIfAsked(self, before)));
     }
@@ -139,7 +139,7 @@ final class ForcedStart {
     }
 
     private static boolean isOurs(Entry entry, Member self) {
-        MembershipChange told = MembershipPlan.toldBy(entry);
+        MembershipChange told = MemberEntries.toldBy(entry);
         return told.getGeneration() > 0
                 && told.getMembersCount() == 1
                 && told.getMembers(0).getId().equals(self.getId())

@@ -44,7 +44,7 @@ final class Forwarding<R> {
                 .setTimeoutMillis(TimeUnit.NANOSECONDS.toMillis(proposal.remainingNanos(node.nanoTime())));
         node.services()
                 .transport()
-                .request(node.groupId(), leader.address(), PeerRequests.bytes(node, request))
+                .request(node.groupId(), leader.address(), PeerCalls.bytes(node, request))
                 .subscribe(
                         // the signal thread decodes the result, so that no socket waits for it
                         reply -> node.signals().post(() -> settle(proposal, reply, notTaken)),

@@ -34,7 +34,7 @@ final class Genesis {
 
     /** Without disks, for a group that begins with a state. Commit {@code 20b1e42} founded every group so. */
     static Entry entry(List<io.reactorraft.Member> members) {
-        return entry(members.stream().map(io.reactorraft.Member::toProto).toList(), INDEX, List.of(), 0);
+        return entry(members.stream().map(MemberProtos::toProto).toList(), INDEX, List.of(), 0);
     }
 
     /**
@@ -68,7 +68,7 @@ final class Genesis {
                 .setIndex(index)
                 .setTerm(term)
                 .setType(EntryType.ENTRY_CONF_CHANGE_V2)
-                .setData(MembershipPlan.change(changes, told).toByteString())
+                .setData(MemberEntries.change(changes, told).toByteString())
                 .build();
     }
 

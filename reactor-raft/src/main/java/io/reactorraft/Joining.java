@@ -54,7 +54,7 @@ final class Joining {
         this.timers = node.threads().timers();
         this.request = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.JOIN)
-                .addMembers(settings.self().toProto().toBuilder().setDataId(dataId))
+                .addMembers(MemberProtos.toProto(settings.self()).toBuilder().setDataId(dataId))
                 .build();
     }
 
@@ -85,7 +85,7 @@ final class Joining {
     /** Empty: not now. */
     private Mono<Boolean> ask(String seed) {
         Duration limit = settings.config().requestTimeout();
-        return PeerRequests.ask(node, seed, MembershipClient.draft(request, limit))
+        return PeerCalls.ask(node, seed, MembershipClient.draft(request, limit))
                 .flatMap(reply -> read(seed, reply))
                 .onErrorResume(error -> !(error instanceof StartRefusedException), error -> notNow(seed, error));
     }

@@ -46,7 +46,7 @@ final class LastWork {
         return Flux.fromIterable(works)
                 .flatMap(work -> Mono.defer(work).then().onErrorComplete())
                 .then()
-                .timeout(NodeStop.share(node.config(), 1), node.threads().timers())
+                .timeout(node.settings().shareOfGrace(1), node.threads().timers())
                 .onErrorComplete();
     }
 }

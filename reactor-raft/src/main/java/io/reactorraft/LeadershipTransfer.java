@@ -77,7 +77,7 @@ final class LeadershipTransfer {
 
     private Mono<Void> ask(Member leader, String toId) {
         ForwardRequest.Builder request = ForwardRequest.newBuilder().setTransferTo(toId);
-        return PeerRequests.askLeader(node, members, leader, request, "it may still hand over")
+        return PeerCalls.askLeader(node, members, leader, request, "it may still hand over")
                 .then();
     }
 }

@@ -237,7 +237,7 @@ final class LocalSession<C, R> implements Session<C, R> {
 
         @Override
         public void applied(long term, long index, @Nullable R result) {
-            Applied<R> applied = Applied.of(term, index, result);
+            Applied<R> applied = PendingProposal.answer(term, index, result);
             synchronized (LocalSession.this) {
                 numbered.applied = applied;
                 inQuestion.remove(numbered.sequence);

@@ -7,6 +7,7 @@ import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.Metric;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,7 @@ final class LogQueue {
     private static final long NOTHING_REFUSED = Long.MAX_VALUE;
 
     private final NodeContext node;
-    private final MessageFilter filter;
+    private final Predicate<Message> maySend;
     private final Applier<?, ?> applier;
     private final String groupId;
     private final LogStore log;
@@ -54,9 +55,9 @@ final class LogQueue {
      */
     private volatile long refusedFrom = NOTHING_REFUSED;
 
-    LogQueue(NodeContext node, MessageFilter filter, Applier<?, ?> applier) {
+    LogQueue(NodeContext node, Predicate<Message> maySend, Applier<?, ?> applier) {
         this.node = node;
-        this.filter = filter;
+        this.maySend = maySend;
         this.applier = applier;
         this.groupId = node.groupId();
         this.log = node.services().log();
@@ -234,7 +235,7 @@ final class LogQueue {
     private void respond(List<Message> responses) {
         String id = node.settings().id();
         for (Message response : responses) {
-            if (!response.getTo().equals(id) && filter.maySend(response)) {
+            if (!response.getTo().equals(id) && maySend.test(response)) {
                 node.services().transport().send(groupId, response);
             }
         }

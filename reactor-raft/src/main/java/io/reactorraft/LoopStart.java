@@ -38,7 +38,7 @@ final class LoopStart {
 
         LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
         MessageFilter filter = new MessageFilter(parts);
-        LogQueue log = new LogQueue(node, filter, parts.applier());
+        LogQueue log = new LogQueue(node, filter::maySend, parts.applier());
         PeerSurvey survey = new PeerSurvey(parts);
         TickWork ticks = new TickWork(parts, ticker, leases, log, lostLeader, survey);
         node.loop()

@@ -21,7 +21,7 @@ public record Member(String id, String address, boolean learner, Map<String, Str
         tags = Map.copyOf(tags);
     }
 
-    static void checkId(String id) {
+    private static void checkId(String id) {
         if (id.isBlank() || id.length() > 64) {
             throw new IllegalArgumentException("a member's id has 1 to 64 characters, got '" + id + "'");
         }
@@ -51,18 +51,5 @@ public record Member(String id, String address, boolean learner, Map<String, Str
             throw new IllegalArgumentException("a member is written id=host:port, got '" + text + "'");
         }
         return voter(text.substring(0, equals), text.substring(equals + 1));
-    }
-
-    static Member of(io.reactorraft.proto.Member member) {
-        return new Member(member.getId(), member.getAddresses(0), member.getLearner(), member.getTagsMap());
-    }
-
-    io.reactorraft.proto.Member toProto() {
-        return io.reactorraft.proto.Member.newBuilder()
-                .setId(id)
-                .addAddresses(address)
-                .setLearner(learner)
-                .putAllTags(tags)
-                .build();
     }
 }

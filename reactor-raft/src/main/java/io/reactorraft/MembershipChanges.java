@@ -424,7 +424,7 @@ final class MembershipChanges {
                 .build();
         ConfChangeSingle update =
                 ConfStates.single(ConfChangeType.UPDATE_NODE, unnamed.get(0).getId());
-        if (change(core, MembershipPlan.change(List.of(update), told))) {
+        if (change(core, MemberEntries.change(List.of(update), told))) {
             LOG.info(
                     "{} has the log name the disks of {}",
                     settings.logPrefix(),

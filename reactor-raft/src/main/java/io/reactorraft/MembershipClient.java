@@ -62,7 +62,7 @@ final class MembershipClient implements Membership {
 
     @Override
     public Mono<List<Member>> add(Member member) {
-        return askFromNowOn(MemberRequest.Kind.ADD, List.of(member.toProto()));
+        return askFromNowOn(MemberRequest.Kind.ADD, List.of(MemberProtos.toProto(member)));
     }
 
     @Override
@@ -74,7 +74,7 @@ final class MembershipClient implements Membership {
     public Mono<List<Member>> reconcile(Collection<Member> target) {
         return askFromNowOn(
                 MemberRequest.Kind.RECONCILE,
-                target.stream().map(Member::toProto).toList());
+                target.stream().map(MemberProtos::toProto).toList());
     }
 
     /** The disk that is to go is the one that is known at the first request. One that comes later is to stay. */
@@ -241,10 +241,10 @@ final class MembershipClient implements Membership {
     }
 
     private Mono<List<Member>> ask(Member leader, MemberRequest request, Duration limit) {
-        return PeerRequests.askLeader(
+        return PeerCalls.askLeader(
                         node, directory, leader, draft(request, limit), "the change may still be made: ask again")
                 .map(reply -> reply.getMembers().getMembersList().stream()
-                        .map(Member::of)
+                        .map(MemberProtos::toApi)
                         .toList());
     }
 
@@ -263,7 +263,7 @@ final class MembershipClient implements Membership {
         if (isLeader || isKnownAsItIs(asking)) {
             return Mono.empty();
         }
-        return PeerRequests.ping(node, asking.getAddresses(0))
+        return PeerCalls.ping(node, asking.getAddresses(0))
                 .onErrorMap(error -> notReached(asking, error))
                 .flatMap(reply -> checkWhoAnswers(reply, asking));
     }

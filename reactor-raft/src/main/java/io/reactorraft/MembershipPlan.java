@@ -1,11 +1,9 @@
 package io.reactorraft;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.core.ConfStates;
 import io.reactorraft.proto.ConfChangeSingle;
 import io.reactorraft.proto.ConfChangeType;
 import io.reactorraft.proto.ConfChangeV2;
-import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.MembershipChange;
@@ -80,7 +78,8 @@ final class MembershipPlan {
         for (Member each : roster.all()) {
             Member as = wanted.get(each.getId());
             if (each.getLearner() && (as == null || Roster.isReplaced(each, target))) {
-                return change(List.of(ConfStates.single(ConfChangeType.REMOVE_NODE, each.getId())), NOTHING);
+                return MemberEntries.change(
+                        List.of(ConfStates.single(ConfChangeType.REMOVE_NODE, each.getId())), NOTHING);
             }
         }
         for (Member each : wanted.values()) {
@@ -175,7 +174,7 @@ final class MembershipPlan {
                 return new Step(null, heir);
             }
         }
-        return new Step(change(changes, NOTHING), null);
+        return new Step(MemberEntries.change(changes, NOTHING), null);
     }
 
     private List<String> votersAfter(List<ConfChangeSingle> changes) {
@@ -185,26 +184,8 @@ final class MembershipPlan {
         return votes.keySet().stream().filter(votes::get).toList();
     }
 
-    /** A change of the configuration, with what it tells of the members. */
-    static ConfChangeV2 change(List<ConfChangeSingle> changes, MembershipChange told) {
-        return ConfChangeV2.newBuilder()
-                .addAllChanges(changes)
-                .setContext(told.toByteString())
-                .build();
-    }
-
-    /** What a change of the configuration tells of the members; nothing, if it cannot be read. */
-    static MembershipChange toldBy(Entry entry) {
-        try {
-            return MembershipChange.parseFrom(
-                    ConfChangeV2.parseFrom(entry.getData()).getContext());
-        } catch (InvalidProtocolBufferException garbled) {
-            return MembershipChange.getDefaultInstance(); // as whoever applies it sees it
-        }
-    }
-
     private static ConfChangeV2 change(ConfChangeType type, Member told) {
-        return change(
+        return MemberEntries.change(
                 List.of(ConfStates.single(type, told.getId())),
                 MembershipChange.newBuilder().addMembers(told).build());
     }

@@ -25,7 +25,7 @@ record NodeContext(
                 settings,
                 services,
                 threads,
-                new Lifecycle(settings.logPrefix(), threads, NodeStop.share(settings.config(), 1)),
+                new Lifecycle(settings.logPrefix(), threads, settings.shareOfGrace(1)),
                 new RunLoop(threads.loop().createWorker(), threads.nanoTime()),
                 bootId(threads.seed()));
     }

@@ -46,7 +46,7 @@ final class NodeRecovery {
         this.members = members;
         this.stateMachine = stateMachine;
         this.bootId = node.bootId();
-        this.self = settings.self().toProto();
+        this.self = MemberProtos.toProto(settings.self());
     }
 
     /**
@@ -116,7 +116,7 @@ final class NodeRecovery {
                 .addAllWithout(settings.foundWithout());
         if (!isRestored) {
             return own.addAllFounders(settings.members().stream()
-                            .map(io.reactorraft.Member::toProto)
+                            .map(MemberProtos::toProto)
                             .toList())
                     .build();
         }
@@ -249,9 +249,9 @@ final class NodeRecovery {
         long carried = services.transport().maxMessageBytes() / 2; // the rest is for what frames each entry
         CoreConfig core = CoreConfig.builder(settings.id())
                 .groupId(group)
-                .electionTicks(config.electionTicks())
+                .electionTicks(Ticker.electionTicks(config))
                 .heartbeatTicks(1)
-                .restTicks(config.restTicks())
+                .restTicks(Ticker.restTicks(config))
                 .tickNanos(config.heartbeatInterval().toNanos())
                 .maxMessageBytes(Math.min(config.maxAppendBytes(), carried))
                 .maxUncommittedBytes(Math.min(config.maxPendingBytes(), Long.MAX_VALUE / 2) * 2)

@@ -1,6 +1,7 @@
 package io.reactorraft;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ record NodeSettings(
         RaftConfig config,
         List<String> seeds,
         @Nullable Force force) {
+
+    /** The steps of a stop share its grace. The log gets two shares. The last one is for the signals that tell of the end. */
+    private static final int SHARES_OF_GRACE = 9;
 
     /**
      * The last survivor of a group, which goes on alone.
@@ -70,7 +74,7 @@ record NodeSettings(
     List<io.reactorraft.proto.Member> dialled(Collection<io.reactorraft.proto.Member> known) {
         boolean isAlone = known.size() == 1 && known.iterator().next().getId().equals(id());
         if (isAlone && isFounder()) {
-            return members.stream().map(Member::toProto).toList();
+            return members.stream().map(MemberProtos::toProto).toList();
         }
         Map<String, String> listed = members.stream().collect(Collectors.toMap(Member::id, Member::address));
         return known.stream()
@@ -86,5 +90,10 @@ record NodeSettings(
     /** The beginning of each line that the node logs. */
     String logPrefix() {
         return groupId + "/" + id();
+    }
+
+    /** So many shares of the time that a stop may take. */
+    Duration shareOfGrace(int shares) {
+        return config.stopGrace().multipliedBy(shares).dividedBy(SHARES_OF_GRACE);
     }
 }

@@ -61,7 +61,7 @@ final class NodeStart<C, R> implements Disposable {
         if (recovery.committed() == 0) {
             parts.applier().answerFrom(0); // it has no state to wait for
         }
-        parts.status().searches(others);
+        parts.status().searches(others::alarms);
         running.add(found.subscribe(nothing -> {}, node.lifecycle()::fail));
         return Mono.empty();
     }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class NodeStatus implements RunLoop.Turn {
     private final KnownRules rules;
     private final Gauges gauges;
     private final long tickNanos;
-    private volatile @Nullable FirstMembers search;
+    private volatile Supplier<List<Alarm>> search = List::of;
     private volatile @Nullable LoopBeginning begun;
     private volatile @Nullable RaftStatus status;
     private volatile Standing standing = Standing.getDefaultInstance();
@@ -66,9 +67,9 @@ final class NodeStatus implements RunLoop.Turn {
         this.tickNanos = node.config().heartbeatInterval().toNanos();
     }
 
-    /** The node waits for its group meanwhile, and this search says whom for. */
-    void searches(FirstMembers others) {
-        search = others;
+    /** The node waits for its group meanwhile, and these alarms say whom for. */
+    void searches(Supplier<List<Alarm>> alarms) {
+        search = alarms;
     }
 
     /** The log is recovered. */
@@ -80,17 +81,15 @@ final class NodeStatus implements RunLoop.Turn {
     /** The node at this moment. A subscriber that was told of a leadership finds it here, even before the loop has ended its turn. Any thread. */
     RaftStatus latest() {
         RaftStatus now = status;
-        FirstMembers waiting = search;
         if (now != null) {
             boolean hasEnded = node.lifecycle().state() == Lifecycle.State.CLOSED;
             return hasEnded && now.leadership().leaderId() != null
-                    ? now.withoutLeader()
-                    : now.with(leadership.latest());
+                    ? Statuses.withoutLeader(now)
+                    : Statuses.with(now, leadership.latest());
         }
-        List<Alarm> whileItStarts = applier.restoresForLong(node.nanoTime())
-                ? List.of(health.slowAlarm())
-                : waiting == null ? List.of() : waiting.alarms();
-        return RaftStatus.withoutLog(leadership.latest(), whileItStarts, node.nanoTime());
+        List<Alarm> whileItStarts =
+                applier.restoresForLong(node.nanoTime()) ? List.of(health.slowAlarm()) : search.get();
+        return Statuses.withoutLog(leadership.latest(), whileItStarts, node.nanoTime());
     }
 
     /**

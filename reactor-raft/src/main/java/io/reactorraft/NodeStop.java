@@ -18,9 +18,6 @@ import reactor.core.publisher.Sinks;
 final class NodeStop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStop.class);
 
-    /** The log gets two of them. The last one is for the signals that tell of the end. */
-    private static final int SHARES = 9;
-
     private final NodeContext node;
     private final NodeParts<?, ?> parts;
     private final NodeStart<?, ?> start;
@@ -118,12 +115,7 @@ final class NodeStop {
     }
 
     private Duration share(int shares) {
-        return share(node.config(), shares);
-    }
-
-    /** So many shares of the time that a stop may take. */
-    static Duration share(RaftConfig config, int shares) {
-        return config.stopGrace().multipliedBy(shares).dividedBy(SHARES);
+        return node.settings().shareOfGrace(shares);
     }
 
     private static Duration shortest(Duration one, Duration other) {

@@ -53,7 +53,7 @@ final class OwnAddress {
     /** Once a tick. */
     void tick(RawNode core) {
         ticksWithoutLeader = core.leaderId().isEmpty() ? ticksWithoutLeader + 1 : 0;
-        boolean isLost = ticksWithoutLeader > LOST_TIMEOUTS * node.config().electionTicks();
+        boolean isLost = ticksWithoutLeader > LOST_TIMEOUTS * Ticker.electionTicks(node.config());
         boolean knowsTheLatest = !core.leaderId().isEmpty() && core.appliedIndex() == core.commitIndex();
         Member known = directory.roster().members().get(node.settings().id());
         if (agreed
@@ -62,7 +62,7 @@ final class OwnAddress {
                 || !known.getDataId().equals(directory.ownDataId())) {
             return;
         }
-        Member self = node.settings().self().toProto();
+        Member self = MemberProtos.toProto(node.settings().self());
         boolean isNoted = known.getAddressesList().equals(self.getAddressesList());
         agreed = knowsTheLatest && (isNoted || refusals.get() >= MAX_REFUSALS);
         if (!agreed && (isLost || !isNoted) && question.isDisposed()) {
@@ -94,7 +94,7 @@ final class OwnAddress {
         String place = places.get(asked++ % places.size());
         ForwardRequest.Builder draft =
                 MembershipClient.draft(request, node.config().requestTimeout());
-        return PeerRequests.ask(node, place, draft)
+        return PeerCalls.ask(node, place, draft)
                 .onErrorComplete() // the next one may answer
                 .filter(reply -> reply.getOutcome() != ForwardReply.Outcome.APPLIED)
                 .flatMap(reply -> Mono.error(Forwarding.failure(reply, directory)));

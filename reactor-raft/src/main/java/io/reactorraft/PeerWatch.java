@@ -52,7 +52,7 @@ final class PeerWatch {
         this.configurations = configurations;
         this.status = status;
         this.handover = handover;
-        this.refusals = new Refusals(settings.config().electionTicks());
+        this.refusals = new Refusals(Ticker.electionTicks(settings.config()));
         this.disks = new SeenDisks(
                 node.threads().nanoTime(),
                 node.config().electionTimeout().multipliedBy(2).dividedBy(3));

@@ -61,7 +61,7 @@ final class PendingProposal<R> {
             return new Subscriber<>() {
                 @Override
                 public void applied(long term, long index, @Nullable R result) {
-                    sink.success(Applied.<R>of(term, index, result));
+                    sink.success(PendingProposal.<R>answer(term, index, result));
                 }
 
                 @Override
@@ -314,5 +314,11 @@ final class PendingProposal<R> {
                 budget.release(entries, bytes);
             }
         }
+    }
+
+    /** The result is null if the state machine answered that. */
+    @SuppressWarnings("NullAway")
+    static <R> Applied<R> answer(long term, long index, @Nullable R result) {
+        return new Applied<>(term, index, result);
     }
 }

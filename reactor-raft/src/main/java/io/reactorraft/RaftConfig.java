@@ -18,8 +18,6 @@ public final class RaftConfig {
         this.values = values;
     }
 
-    private static final int MAX_REST_TICKS = 3;
-
     /** What suits a group in one data centre. */
     public static RaftConfig defaults() {
         return DEFAULTS;
@@ -235,20 +233,6 @@ public final class RaftConfig {
 
     public RaftConfig withKeepEntries(long keepEntries) {
         return with(draft -> draft.keepEntries = keepEntries);
-    }
-
-    /** The election timeout in ticks, rounded up. */
-    int electionTicks() {
-        long heartbeat = heartbeatInterval().toNanos();
-        return Math.toIntExact((electionTimeout().toNanos() + heartbeat - 1) / heartbeat);
-    }
-
-    /**
-     * How many ticks a node that is at rest lets pass at once, since to wake costs it more than what it does then. A leader and its
-     * followers are to hear of one another three times in an election timeout all the same, and nothing is to wait for long.
-     */
-    int restTicks() {
-        return Math.min(electionTicks() / 3, MAX_REST_TICKS);
     }
 
     private RaftConfig with(Consumer<Draft> change) {

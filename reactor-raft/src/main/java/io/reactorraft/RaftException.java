@@ -57,7 +57,7 @@ public abstract sealed class RaftException extends RuntimeException {
         }
 
         /** The leader's disk is full: another member leads soon, or somebody makes room. */
-        static Overloaded diskFull(String message, Duration retryAfter) {
+        public static Overloaded diskFull(String message, Duration retryAfter) {
             return new Overloaded(message, retryAfter, true);
         }
 
@@ -91,7 +91,7 @@ public abstract sealed class RaftException extends RuntimeException {
         }
 
         /** Nobody can tell any more whether it was done, because others have asked for something else since. */
-        static OutcomeUnknown overtaken(String message) {
+        public static OutcomeUnknown overtaken(String message) {
             return new OutcomeUnknown(message, null, true);
         }
 
@@ -121,16 +121,17 @@ public abstract sealed class RaftException extends RuntimeException {
         }
 
         /** Refused before it reached the log. So this says nothing of an earlier try of the same command. */
-        static Rejected notAppended(String message) {
+        public static Rejected notAppended(String message) {
             return new Rejected(message, false, true, null);
         }
 
-        boolean isNotAppended() {
+        /** Whether the request was refused before it reached the log. */
+        public boolean isNotAppended() {
             return notAppended;
         }
 
         /** A change of the members is refused. */
-        static Rejected membership(MembershipRefusal refusal, String message) {
+        public static Rejected membership(MembershipRefusal refusal, String message) {
             return new Rejected(message, false, false, refusal);
         }
 
@@ -140,7 +141,7 @@ public abstract sealed class RaftException extends RuntimeException {
         }
 
         /** A command was not applied because its session is over. */
-        static Rejected expired(String message) {
+        public static Rejected expired(String message) {
             return new Rejected(message, true, false, null);
         }
 

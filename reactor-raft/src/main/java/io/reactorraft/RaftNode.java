@@ -28,7 +28,7 @@ public interface RaftNode<C, R> {
 
     /** Builds a node that takes part in elections and has no state of its own. */
     static RaftNodeBuilder<Void, Void> builder(String id) {
-        return new RaftNodeBuilder<>(id, new ElectionOnly());
+        return RaftNodeBuilder.withoutStateMachine(id);
     }
 
     /** Builds a node that replicates {@code stateMachine}. */

@@ -59,6 +59,10 @@ public final class RaftNodeBuilder<C, R> {
         this.stateMachine = stateMachine;
     }
 
+    static RaftNodeBuilder<Void, Void> withoutStateMachine(String id) {
+        return new RaftNodeBuilder<>(id, NodeFactory.noStateMachine());
+    }
+
     /**
      * Where log and snapshots lie. Belongs to this node alone, for ever; if groups of one process share a {@link #logStore}, to all
      * nodes of that process, which have one id and one cluster id.
@@ -238,7 +242,6 @@ public final class RaftNodeBuilder<C, R> {
      */
     public RaftNode<C, R> build() {
         NodeSettings settings = settings();
-        Advice.load();
         NodeServices services = new NodeServices(
                 transport == null ? theOne(Transport.class) : transport,
                 transport == null,
@@ -248,9 +251,7 @@ public final class RaftNodeBuilder<C, R> {
                 snapshotStore == null,
                 metrics,
                 tracing);
-        Machines<C, R> machines = new Machines<>(stateMachine, parts);
-        NodeThreads threads = NodeThreads.real(id, signals, services.transport(), machines.needOneThread());
-        return new LocalNode<>(settings, services, machines, threads);
+        return NodeFactory.create(settings, services, stateMachine, parts, signals);
     }
 
     /**

@@ -74,33 +74,6 @@ public record RaftStatus(
                 takenNanos);
     }
 
-    /** The status of a node that has not read its log yet, or searches for its group. */
-    static RaftStatus withoutLog(Leadership leadership, List<Alarm> alarms, long takenNanos) {
-        return new RaftStatus(leadership, 0, 0, 0, 0, List.of(), alarms, null, takenNanos);
-    }
-
-    /** The status of a node that has ended in the midst of something: it leads nobody any more, and follows nobody. */
-    RaftStatus withoutLeader() {
-        return with(new Leadership(leadership.groupId(), leadership.term(), Role.FOLLOWER, null));
-    }
-
-    /** The same with a leadership that may be newer. */
-    RaftStatus with(Leadership latest) {
-        return latest.equals(leadership)
-                ? this
-                : new RaftStatus(
-                        latest,
-                        firstIndex,
-                        lastIndex,
-                        commitIndex,
-                        appliedIndex,
-                        peers,
-                        alarms,
-                        timers,
-                        parts,
-                        takenNanos);
-    }
-
     /** The age of the status. If it is more than an election timeout, the loop of a running node hangs. */
     public Duration age() {
         return Duration.ofNanos(Math.max(0, System.nanoTime() - takenNanos));

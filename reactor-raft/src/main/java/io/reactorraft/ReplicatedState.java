@@ -214,7 +214,7 @@ final class ReplicatedState {
 
     /** Tells the state machines if the group begins anew with this change of the configuration. Before it is {@link #applied}. */
     void tellIfBegunAnew(Entry change) {
-        MembershipChange told = MembershipPlan.toldBy(change);
+        MembershipChange told = MemberEntries.toldBy(change);
         if (told.getGeneration() > roster.generation()) {
             runtime.parts().entrySet().stream()
                     .filter(part -> part.getValue() != RuntimeState.FOUNDED_WITH) // else it is told when it begins

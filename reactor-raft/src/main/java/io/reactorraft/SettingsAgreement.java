@@ -18,24 +18,32 @@ final class SettingsAgreement {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsAgreement.class);
 
     private final NodeContext node;
-    private final NodeParts<?, ?> parts;
+    private final Applier<?, ?> applier;
+    private final GroupClock clock;
+    private final PendingProposals<?> proposals;
     private final SharedSettings own;
     private final KnownRules rules;
     private final FirstCommands commands;
     private boolean underWay;
 
-    SettingsAgreement(NodeParts<?, ?> parts) {
-        this.node = parts.node();
-        this.parts = parts;
+    SettingsAgreement(
+            NodeContext node,
+            MemberDirectory directory,
+            Applier<?, ?> applier,
+            GroupClock clock,
+            PendingProposals<?> proposals) {
+        this.node = node;
+        this.applier = applier;
+        this.clock = clock;
+        this.proposals = proposals;
         this.own = SharedSettings.of(node.config());
-        this.rules = new KnownRules(node, parts.directory(), parts.applier().state());
-        this.commands =
-                new FirstCommands(node, parts.directory(), parts.applier().state());
+        this.rules = new KnownRules(node, directory, applier.state());
+        this.commands = new FirstCommands(node, directory, applier.state());
     }
 
     /** Once a tick, while this node leads. */
     void tick() {
-        RuntimeState shared = parts.applier().state().runtime();
+        RuntimeState shared = applier.state().runtime();
         int version = rules.toAll();
         boolean agreed =
                 shared.settings().agreedWith(own).equals(shared.settings()) && version == shared.rulesVersion();
@@ -58,7 +66,7 @@ final class SettingsAgreement {
                     .setKind(Payload.Kind.SETTING)
                     .setBody(SharedSettings.allowingCommands().toByteString())
                     .build());
-        } else if (parts.clock().isLogToBeSetBack() && rules.setsTimeBack()) {
+        } else if (clock.isLogToBeSetBack() && rules.setsTimeBack()) {
             propose(Payload.newBuilder().setKind(Payload.Kind.TIME).build());
         } else {
             beginParts();
@@ -83,7 +91,7 @@ final class SettingsAgreement {
 
     private void propose(Payload entry) {
         underWay = true;
-        parts.proposals().proposeOwn(entry, node.config().requestTimeout().toNanos(), (index, failure) -> {
+        proposals.proposeOwn(entry, node.config().requestTimeout().toNanos(), (index, failure) -> {
             underWay = false; // after a failure it is tried again at a later tick, if this node still leads
             if (failure == null && entry.getKind() == Payload.Kind.TIME) { // a full disk may have refused it many times
                 LOG.warn(

@@ -135,7 +135,7 @@ final class TargetMembers {
                     Objects.requireNonNull(io.reactorraft.Member.voter(each.getId(), address));
                 }
                 if (each.getAddressesCount() == 0) {
-                    io.reactorraft.Member.checkId(each.getId());
+                    Objects.requireNonNull(io.reactorraft.Member.voter(each.getId(), "any:1")); // checks the id alone
                 }
             } catch (IllegalArgumentException malformed) {
                 return malformed.getMessage();

@@ -32,7 +32,8 @@ final class TickWork implements RunLoop.Turn {
         this.log = log;
         this.lostLeader = lostLeader;
         this.survey = survey;
-        this.agreement = new SettingsAgreement(parts);
+        this.agreement = new SettingsAgreement(
+                parts.node(), parts.directory(), parts.applier(), parts.clock(), parts.proposals());
     }
 
     /** Ticks that passed while the node rested: only what counts time happens at these. */

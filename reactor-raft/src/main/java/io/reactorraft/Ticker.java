@@ -17,6 +17,8 @@ import reactor.core.scheduler.Scheduler;
  * asleep itself. On the loop's thread, but for {@link #begin}.
  */
 final class Ticker implements Disposable {
+    private static final int MAX_REST_TICKS = 3;
+
     private final Scheduler.Worker loop;
     private final long intervalNanos;
     private final LongSupplier nanoTime;
@@ -93,5 +95,19 @@ final class Ticker implements Disposable {
     @Override
     public boolean isDisposed() {
         return next.isDisposed();
+    }
+
+    /** The election timeout in ticks, rounded up. */
+    static int electionTicks(RaftConfig config) {
+        long heartbeat = config.heartbeatInterval().toNanos();
+        return Math.toIntExact((config.electionTimeout().toNanos() + heartbeat - 1) / heartbeat);
+    }
+
+    /**
+     * How many ticks a node that is at rest lets pass at once, since to wake costs it more than what it does then. A leader and its
+     * followers are to hear of one another three times in an election timeout all the same, and nothing is to wait for long.
+     */
+    static int restTicks(RaftConfig config) {
+        return Math.min(electionTicks(config) / 3, MAX_REST_TICKS);
     }
 }

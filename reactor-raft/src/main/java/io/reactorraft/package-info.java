@@ -138,6 +138,7 @@
  *   Genesis                the first entry of a group
  *   Founding               begins a group with a state
  *   ForcedStart            has the last survivor of a group go on alone
+ *   NodeFactory, MemberProtos, MemberEntries, PeerCalls, ForwardedProposals, Statuses
  *   Advice                 tells people how to change the members
  * </pre>
  */

@@ -207,7 +207,8 @@ class LeaderWorkTest {
     @Test
     void elsewhereItFailsAtOnceAndSaysWhereToGo() {
         members.membersChanged(Roster.EMPTY.after(Genesis.entry(List.of(Member.voter("n2", "host2:7000")))));
-        members.met(new Member("n2", "host2:7000", false, java.util.Map.of("http", "http://host2:8080")).toProto());
+        members.met(MemberProtos.toProto(
+                new Member("n2", "host2:7000", false, java.util.Map.of("http", "http://host2:8080"))));
         broadcaster.show(new Leadership("default", 3, Role.FOLLOWER, "n2"));
         AtomicInteger begun = new AtomicInteger();
         StepVerifier.create(work.leaderOnly(leadership -> Mono.fromSupplier(begun::incrementAndGet)))

@@ -54,7 +54,7 @@ class MembershipPlanTest {
     void aNewMemberAtTheAddressOfOneThatLeavesComesOnceThatHasLeft() {
         MemberList target = MemberList.newBuilder()
                 .addAllMembers(target(List.of(), "n1", "n3").getMembersList())
-                .addMembers(Member.voter("n4", "host2:7000").toProto())
+                .addMembers(MemberProtos.toProto(Member.voter("n4", "host2:7000")))
                 .build();
         Set<String> all = Set.of("n1", "n2", "n3");
         assertThat(step(THREE, target, all, all)).containsExactly("REMOVE_NODE n2");
@@ -66,8 +66,8 @@ class MembershipPlanTest {
     void whereSeveralMakeRoomTheyDoSoOneByOne() {
         MemberList target = MemberList.newBuilder()
                 .addAllMembers(target(List.of(), "n1").getMembersList())
-                .addMembers(Member.voter("n4", "host2:7000").toProto())
-                .addMembers(Member.voter("n5", "host3:7000").toProto())
+                .addMembers(MemberProtos.toProto(Member.voter("n4", "host2:7000")))
+                .addMembers(MemberProtos.toProto(Member.voter("n5", "host3:7000")))
                 .build();
         Set<String> all = Set.of("n1", "n2", "n3", "n4");
         assertThat(step(THREE, target, all, all)).containsExactly("REMOVE_NODE n2");
@@ -86,7 +86,7 @@ class MembershipPlanTest {
         MemberList.Builder target = MemberList.newBuilder();
         for (String id : ids) {
             String address = id.equals("n4") ? FOURTH.address() : "host" + id.substring(1) + ":7000";
-            target.addMembers(new Member(id, address, learners.contains(id), java.util.Map.of()).toProto());
+            target.addMembers(MemberProtos.toProto(new Member(id, address, learners.contains(id), java.util.Map.of())));
         }
         return target;
     }

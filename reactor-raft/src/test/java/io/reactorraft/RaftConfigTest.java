@@ -21,11 +21,10 @@ class RaftConfigTest {
 
     @Test
     void theElectionTimeoutIsCountedInHeartbeats() {
-        assertThat(RaftConfig.defaults().electionTicks()).isEqualTo(10);
+        assertThat(Ticker.electionTicks(RaftConfig.defaults())).isEqualTo(10);
         for (long millis : new long[] {41, 49, 50}) {
-            assertThat(RaftConfig.defaults()
-                            .withTimeouts(Duration.ofMillis(10), Duration.ofMillis(millis))
-                            .electionTicks())
+            assertThat(Ticker.electionTicks(
+                            RaftConfig.defaults().withTimeouts(Duration.ofMillis(10), Duration.ofMillis(millis))))
                     .as("a promise that is no shorter than %d ms", millis)
                     .isEqualTo(5);
         }

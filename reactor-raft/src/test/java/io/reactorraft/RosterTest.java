@@ -86,7 +86,7 @@ class RosterTest {
                 .addChanges(single(ConfChangeType.REMOVE_NODE, "n3"))
                 .addChanges(single(ConfChangeType.ADD_VOTER, "n4"))
                 .setContext(MembershipChange.newBuilder()
-                        .addMembers(Member.voter("n4", "host4:7000").toProto())
+                        .addMembers(MemberProtos.toProto(Member.voter("n4", "host4:7000")))
                         .build()
                         .toByteString())
                 .build()));
@@ -163,7 +163,7 @@ class RosterTest {
     void aTargetThatWasMadeBeforeADiskWasNotedDoesNotReplaceIt() {
         MemberList target = MemberList.newBuilder()
                 .addAllMembers(THREE.all())
-                .addMembers(Member.voter("n4", "host4:7000").toProto())
+                .addMembers(MemberProtos.toProto(Member.voter("n4", "host4:7000")))
                 .build();
         Roster roster = THREE.after(noted(disk("n3", "disk 3"))).aimingAt(target);
         assertThat(Roster.isReplaced(member(roster, "n3"), target)).isFalse();
@@ -220,7 +220,7 @@ class RosterTest {
     }
 
     private static io.reactorraft.proto.Member disk(String id, String dataId) {
-        return Member.voter(id, "host" + id.substring(1) + ":7000").toProto().toBuilder()
+        return MemberProtos.toProto(Member.voter(id, "host" + id.substring(1) + ":7000")).toBuilder()
                 .setDataId(ByteString.copyFromUtf8(dataId))
                 .build();
     }
@@ -232,7 +232,7 @@ class RosterTest {
     static Entry change(ConfChangeType type, String id, Member... told) {
         MembershipChange.Builder context = MembershipChange.newBuilder();
         for (Member member : told) {
-            context.addMembers(member.toProto());
+            context.addMembers(MemberProtos.toProto(member));
         }
         return entry(ConfChangeV2.newBuilder()
                 .addChanges(single(type, id))

@@ -93,14 +93,12 @@ class TargetMembersTest {
     void aListThatIsAskedForAgainDoesNotUndoALaterOne() {
         MemberRequest first = request(
                 MemberRequest.Kind.RECONCILE,
-                Member.voter("n1", "host1:7000").toProto(),
-                Member.voter("n4", "host4:7000").toProto());
+                MemberProtos.toProto(Member.voter("n1", "host1:7000")),
+                MemberProtos.toProto(Member.voter("n4", "host4:7000")));
         MemberList mine = TargetMembers.after(THREE, first, id -> true);
         MemberList others = TargetMembers.after(
                 THREE,
-                request(
-                        MemberRequest.Kind.RECONCILE,
-                        Member.voter("n1", "host1:7000").toProto()),
+                request(MemberRequest.Kind.RECONCILE, MemberProtos.toProto(Member.voter("n1", "host1:7000"))),
                 id -> true);
         MemberRequest again = first.toBuilder().setAgain(true).build();
         assertThat(TargetMembers.isOvertaken(THREE, again))
@@ -241,7 +239,7 @@ class TargetMembersTest {
                 .addAllMembers(THREE.all().stream()
                         .map(member -> member.toBuilder().clearDataId().build())
                         .toList())
-                .addMembers(Member.voter("n4", "host4:7000").toProto())
+                .addMembers(MemberProtos.toProto(Member.voter("n4", "host4:7000")))
                 .build();
         assertThatThrownBy(() -> TargetMembers.after(
                         THREE.aimingAt(before),
@@ -286,7 +284,7 @@ class TargetMembersTest {
     void aGroupHasSoManyMembersAtMost() {
         List<io.reactorraft.proto.Member> many = new ArrayList<>();
         for (int i = 0; i <= TargetMembers.MAX_MEMBERS; i++) {
-            many.add(Member.voter("m" + i, "many" + i + ":7000").toProto());
+            many.add(MemberProtos.toProto(Member.voter("m" + i, "many" + i + ":7000")));
         }
         MemberRequest request = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.RECONCILE)
@@ -301,8 +299,8 @@ class TargetMembersTest {
     void aMemberIsNamedOnce() {
         MemberRequest twice = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.RECONCILE)
-                .addMembers(Member.voter("n1", "host1:7000").toProto())
-                .addMembers(Member.voter("n1", "host2:7000").toProto())
+                .addMembers(MemberProtos.toProto(Member.voter("n1", "host1:7000")))
+                .addMembers(MemberProtos.toProto(Member.voter("n1", "host2:7000")))
                 .build();
         refused(twice, MembershipRefusal.REFUSED, "'n1' is named twice");
     }
@@ -421,9 +419,9 @@ class TargetMembersTest {
     void whoJoinsTakesNobodysVoteAndIsLetInWhileOthersAreAwaited() {
         MemberRequest all = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.RECONCILE)
-                .addMembers(Member.voter("n1", "host1:7000").toProto())
-                .addMembers(Member.voter("n4", "host4:7000").toProto())
-                .addMembers(Member.voter("n5", "host5:7000").toProto())
+                .addMembers(MemberProtos.toProto(Member.voter("n1", "host1:7000")))
+                .addMembers(MemberProtos.toProto(Member.voter("n4", "host4:7000")))
+                .addMembers(MemberProtos.toProto(Member.voter("n5", "host5:7000")))
                 .build();
         Roster moving = THREE.aimingAt(TargetMembers.after(THREE, all, id -> true));
         assertThat(ids(TargetMembers.after(
@@ -437,9 +435,9 @@ class TargetMembersTest {
                 THREE, request(MemberRequest.Kind.REPLACE, Member.voter("n3", "host3:7000")), id -> true);
         MemberRequest back = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.RECONCILE)
-                .addMembers(Member.voter("n1", "host1:7000").toProto())
-                .addMembers(Member.voter("n2", "host2:7000").toProto())
-                .addMembers(Member.voter("n3", "host3:7000").toProto())
+                .addMembers(MemberProtos.toProto(Member.voter("n1", "host1:7000")))
+                .addMembers(MemberProtos.toProto(Member.voter("n2", "host2:7000")))
+                .addMembers(MemberProtos.toProto(Member.voter("n3", "host3:7000")))
                 .build();
         for (MemberRequest request : List.of(back, add(Member.voter("n3", "host3:7000")))) {
             MemberList kept = TargetMembers.after(THREE.aimingAt(replacing), request, id -> true);
@@ -472,11 +470,11 @@ class TargetMembersTest {
     }
 
     private static io.reactorraft.proto.Member withDisk(Member member, ByteString disk) {
-        return member.toProto().toBuilder().setDataId(disk).build();
+        return MemberProtos.toProto(member).toBuilder().setDataId(disk).build();
     }
 
     private static MemberRequest request(MemberRequest.Kind kind, Member member) {
-        return request(kind, member.toProto());
+        return request(kind, MemberProtos.toProto(member));
     }
 
     private static MemberRequest request(MemberRequest.Kind kind, io.reactorraft.proto.Member... members) {

@@ -65,7 +65,7 @@ public final class LoggedMembers {
 
     private static Map<String, Member> named(Map<String, io.reactorraft.proto.Member> members) {
         Map<String, Member> named = new TreeMap<>();
-        members.forEach((id, member) -> named.put(id, Member.of(member)));
+        members.forEach((id, member) -> named.put(id, MemberProtos.toApi(member)));
         return named;
     }
 

@@ -155,7 +155,7 @@ class JoinRefusalsTest {
                 .setTimeoutMillis(5_000)
                 .setMembers(MemberRequest.newBuilder()
                         .setKind(MemberRequest.Kind.JOIN)
-                        .addMembers(cluster.member("n4").toProto().toBuilder()
+                        .addMembers(MemberProtos.toProto(cluster.member("n4")).toBuilder()
                                 .setDataId(ByteString.copyFromUtf8("another's"))))
                 .build()
                 .toByteString()

@@ -102,8 +102,8 @@ class MembershipChangesTest {
     @Test
     void noStepOfAnOlderGoalIsTakenOnceANewerOneIsAskedFor() {
         MemberList older = MemberList.newBuilder()
-                .addAllMembers(MEMBERS.stream().map(Member::toProto).toList())
-                .addMembers(Member.learner("n4", "host4:7000").toProto())
+                .addAllMembers(MEMBERS.stream().map(MemberProtos::toProto).toList())
+                .addMembers(MemberProtos.toProto(Member.learner("n4", "host4:7000")))
                 .build();
         long before = core.lastIndex();
         ask(MemberRequest.Kind.RECONCILE, MEMBERS.toArray(Member[]::new));
@@ -135,7 +135,7 @@ class MembershipChangesTest {
     void aLostMemberThatIsKnownWhereItIsCausesNoEntries() {
         MemberRequest request = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.JOIN)
-                .addMembers(MEMBERS.get(2).toProto())
+                .addMembers(MemberProtos.toProto(MEMBERS.get(2)))
                 .setLost(true)
                 .build();
         Mono.<Void>create(sink -> changes.request(core, request, FAR, sink))
@@ -174,7 +174,7 @@ class MembershipChangesTest {
                                 .setType(ConfChangeType.ADD_LEARNER)
                                 .setNodeId(learner.id()))
                         .setContext(MembershipChange.newBuilder()
-                                .addMembers(learner.toProto())
+                                .addMembers(MemberProtos.toProto(learner))
                                 .build()
                                 .toByteString())
                         .build()
@@ -206,7 +206,7 @@ class MembershipChangesTest {
     private void ask(MemberRequest.Kind kind, Member... members) {
         MemberRequest.Builder request = MemberRequest.newBuilder().setKind(kind);
         for (Member each : members) {
-            request.addMembers(each.toProto());
+            request.addMembers(MemberProtos.toProto(each));
         }
         Mono.<Void>create(sink -> changes.request(core, request.build(), FAR, sink))
                 .subscribe(nothing -> {}, error -> refused.add((RaftException) error), () -> done++);
