@@ -9,7 +9,9 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.testkit.TestRaft;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -146,6 +148,15 @@ class ShedLockTest extends AbstractExtensibleLockProviderIntegrationTest {
                 assertThat(entry("wrapped")).isEmpty();
             });
         }
+    }
+
+    @Test
+    void thePageShowsTheWrapperThatIsTested() throws IOException {
+        String page = Files.readString(Path.of("../docs/embedding/shedlock.md"));
+        int begin = page.indexOf("@Bean");
+        assertThat(Path.of("src/test/java/io/reactorraft/spring/boot/ShedLockTest.java"))
+                .content()
+                .containsIgnoringWhitespaces(page.substring(begin, page.indexOf("```", begin)));
     }
 
     @Test
