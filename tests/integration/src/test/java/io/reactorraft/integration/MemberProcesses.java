@@ -77,8 +77,7 @@ final class MemberProcesses implements AutoCloseable {
     void start(String id, List<String> server, List<String> flags) {
         int i = ids().indexOf(id);
         List<String> command = new ArrayList<>(server);
-        command.addAll(
-                List.of("serve", "--id", id, "--data-dir", directory.resolve(id).toString()));
+        command.addAll(List.of("serve", "--id", id, "--data-dir", dataDir(id).toString()));
         command.addAll(List.of("--cluster-id", clusterId, "--initial-cluster", initialCluster()));
         command.addAll(List.of("--peer-listen", "127.0.0.1:" + peerPorts.get(i)));
         command.addAll(List.of("--http-listen", "127.0.0.1:" + httpPorts.get(i)));
@@ -92,6 +91,15 @@ final class MemberProcesses implements AutoCloseable {
                 "https",
                 HttpClient.newBuilder().connectTimeout(HANGS).sslContext(tls).build(),
                 List.of("Authorization", "Bearer " + token));
+    }
+
+    /** From now on requests show this token. */
+    void showToken(String token) {
+        client = new Client(client.scheme, client.http, List.of("Authorization", "Bearer " + token));
+    }
+
+    Path dataDir(String id) {
+        return directory.resolve(id);
     }
 
     /** Waits until the member has read its log and knows a leader. */
@@ -158,6 +166,17 @@ final class MemberProcesses implements AutoCloseable {
 
     JsonNode get(String id, String path) {
         return json(id, "GET", path, "");
+    }
+
+    /** Hands leadership over to this member. */
+    void awaitLeading(String id) {
+        await(id + " leading", () -> {
+            if ("leader".equals(get(id, "/v1/status").path("role").asText())) {
+                return true;
+            }
+            transferTo(id);
+            return false;
+        });
     }
 
     /** Asks for a hand-over, which may fail while members come and go. */

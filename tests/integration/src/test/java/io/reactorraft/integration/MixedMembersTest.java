@@ -59,7 +59,7 @@ class MixedMembersTest {
             members.stop("n1");
             members.start("n1", QuickStart.jar());
             members.awaitReady("n1");
-            awaitLeading(members, "n1");
+            members.awaitLeading("n1");
             try (WritesOnce load = new WritesOnce(members)) {
                 load.awaitMore(SOME);
                 load.stop();
@@ -80,17 +80,7 @@ class MixedMembersTest {
         members.start(id, server);
         members.awaitReady(id);
         load.awaitMore(SOME);
-        awaitLeading(members, id);
+        members.awaitLeading(id);
         load.awaitMore(SOME);
-    }
-
-    private static void awaitLeading(MemberProcesses members, String id) {
-        members.await(id + " leading", () -> {
-            if ("leader".equals(members.get(id, "/v1/status").path("role").asText())) {
-                return true;
-            }
-            members.transferTo(id);
-            return false;
-        });
     }
 }

@@ -10,7 +10,8 @@ import java.util.List;
 /** A released commit: what {@code tests/released} holds of it, and the server that it builds. */
 enum Released {
     COMMIT_20B1E42("20b1e42"),
-    COMMIT_DF2B4C16("df2b4c16");
+    COMMIT_DF2B4C16("df2b4c16"),
+    COMMIT_5D91A31C("5d91a31c");
 
     private static final Path FOLDER = Path.of("../released");
 
@@ -22,6 +23,10 @@ enum Released {
 
     Path file(String name) {
         return FOLDER.resolve(commit).resolve(name);
+    }
+
+    boolean hasLocks() {
+        return compareTo(COMMIT_5D91A31C) >= 0;
     }
 
     /** The command that runs its server. The test is skipped if nobody has built that. */

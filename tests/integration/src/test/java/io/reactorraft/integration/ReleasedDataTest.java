@@ -63,7 +63,16 @@ class ReleasedDataTest {
             "GET /v1/settings",
             "PUT /v1/settings",
             "POST /v1/snapshot",
-            "GET /v1/backup");
+            "GET /v1/backup",
+            "POST /v1/sessions",
+            "PUT /v1/sessions/1",
+            "DELETE /v1/sessions/1",
+            "GET /v1/locks/a",
+            "PUT /v1/locks/a",
+            "DELETE /v1/locks/a",
+            "GET /v1/leaderships/a",
+            "PUT /v1/leaderships/a",
+            "DELETE /v1/leaderships/a");
 
     @TempDir
     static Path all;
@@ -110,6 +119,31 @@ class ReleasedDataTest {
             assertThat(now.path("entries")).as("on %s", id).isEqualTo(then.path("entries"));
             assertThat(now.path("revision")).as("on %s", id).isEqualTo(then.path("revision"));
         }
+    }
+
+    /** Two members open a snapshot and the log after it. The third replays the whole log, with requests that later rules refuse. */
+    @Test
+    void everyMemberHoldsEveryLockWithItsWaiters() {
+        if (!released.hasLocks()) {
+            assertThat(released.file("locks.json")).doesNotExist();
+            return;
+        }
+        JsonNode then = MemberProcesses.read(released.file("locks.json"));
+        assertThat(then.size()).isEqualTo(8);
+        for (String id : members.ids()) {
+            then.properties()
+                    .forEach(name -> assertThat(lost(name.getValue(), members.get(id, "/v1/" + name.getKey()), true))
+                            .as("%s on %s", name.getKey(), id)
+                            .isEmpty());
+        }
+        JsonNode early = then.path("locks/early");
+        LockClient holder = new LockClient(members, "n1", early.path("session").asLong());
+        LockClient waiter =
+                new LockClient(members, "n3", early.at("/waiting/0/session").asLong());
+        holder.assertRefused("PUT", "never-taken", 50, 409, "request");
+        holder.release("early", 1);
+        assertThat(waiter.take("early", 1))
+                .isGreaterThan(then.at("/locks~1second/fence").asLong());
     }
 
     @Test

@@ -24,7 +24,7 @@ class UpgradeToLocksTest {
     Path directory;
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"COMMIT_20B1E42", "COMMIT_DF2B4C16"})
     void locksBeginOnceAllMembersKnowThem(Released commit) throws IOException, InterruptedException {
         List<String> released = commit.server();
         try (MemberProcesses members = new MemberProcesses(directory, "locks", FreePorts.find(3), FreePorts.find(3))) {

@@ -48,7 +48,7 @@ class UpgradeToPartsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"COMMIT_20B1E42", "COMMIT_DF2B4C16"})
     void thePartBeginsByItselfAfterTheLastRestart(Released commit) {
         List<String> released = commit.server();
         try (MemberProcesses members = new MemberProcesses(directory, "parts", FreePorts.find(3), FreePorts.find(3))) {
