@@ -201,7 +201,9 @@ class ReleasedDataTest {
     void everyMetricIsThereWithItsLabels() throws IOException {
         Set<String> then = new TreeSet<>(Files.readAllLines(released.file("metrics.txt")));
         assertThat(then.size()).isGreaterThan(80);
+        // Some metrics begin with the first read or proposal. This proposal changes nothing.
         members.get("n1", "/v1/kv?prefix=none");
+        members.send("n1", "DELETE", "/v1/kv/none", "");
         Set<String> gone = new TreeSet<>(then);
         try {
             members.await("metrics of the release", () -> {
