@@ -39,6 +39,10 @@ final class Group {
                 .withSnapshotPause(Duration.ofMillis(300))
                 .withLeaseReads(world.percent(25));
         this.whenEmpty = world.percent(60) ? Ledger.WhenEmpty.WRITES : world.oneOf(List.of(Ledger.WhenEmpty.values()));
+        world.tell(
+                "group",
+                () -> "has snapshotEntries " + config.snapshotEntries() + ", keepEntries " + config.keepEntries()
+                        + ", and a ledger that " + whenEmpty + " when empty");
         int size = world.percent(25) ? 5 : 3;
         for (int i = 1; i <= size; i++) {
             founders.add(Member.voter("n" + i, "host" + i + ":7000"));

@@ -1,0 +1,57 @@
+package io.reactorraft.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.simulation.replicas.ReplicaRun;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Replicas stay alike through commands that fail, {@code skip} and upgrades, and the simulation notices when they do not. */
+@Tag("campaign")
+class ReplicasTest {
+    private final StringWriter out = new StringWriter();
+
+    @Test
+    void nothingIsViolatedAndAllIsReached() {
+        int seeds = Math.max(30, 300 * Integer.getInteger("campaign.percent", 100) / 100);
+
+        assertThat(run("replicas", "--seeds", "1.." + seeds)).as("%s", out).isZero();
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    @Test
+    void aSeedGivesTheSameRunWhetherItIsToldOrNot() {
+        List<String> story = new ArrayList<>();
+
+        assertThat(ReplicaRun.run(2, story::add)).isEqualTo(ReplicaRun.run(2, null));
+        assertThat(story).anyMatch(line -> line.contains("has committed a skip"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"A01, twice|half the effect", "A02, was not named", "A03, lost in silence"})
+    void aSeededBugOfSkipIsNoticed(String bug, String violation) {
+        int exitCode = run(
+                "bugs",
+                bug,
+                "--no-control",
+                "--seeds",
+                "100",
+                "--patches",
+                "seeded-bugs",
+                "--sources",
+                "../../reactor-raft/src/main/java");
+
+        assertThat(exitCode).as("%s", out).isZero();
+        assertThat(out.toString()).containsPattern(bug + ": simulation replicas seed \\d+: .*(" + violation + ")");
+    }
+
+    private int run(String... arguments) {
+        return SimulationMain.execute(new PrintWriter(out, true), new PrintWriter(out, true), arguments);
+    }
+}
