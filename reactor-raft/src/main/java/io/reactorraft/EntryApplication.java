@@ -160,12 +160,8 @@ final class EntryApplication<R> {
         if (!name.equals(part)) {
             part = name;
         }
-        if (name.isEmpty()) {
-            state.commandComes();
-            return apply(machines.of(payload), entry, payload, shared.rulesVersion());
-        }
-        state.commandComes(name);
-        return apply(machines.of(payload), entry, payload, shared.parts().getOrDefault(name, 0));
+        int version = state.commandComes(name);
+        return apply(machines.of(payload), entry, payload, version);
     }
 
     private <T> R apply(Machine<T, R> machine, Entry entry, Payload payload, int version) {

@@ -17,11 +17,13 @@ import java.util.stream.Stream;
  */
 final class Machines<C, R> {
     private final Machine<C, R> own;
+    private final PartState application;
     private final SortedMap<String, PartState> parts = new TreeMap<>();
     private final List<Part> known;
 
     Machines(StateMachine<C, R> own, Map<String, StateMachine<?, ?>> parts) {
         this.own = Machine.of("", own);
+        this.application = new PartState(this.own);
         parts.forEach((name, part) -> this.parts.put(name, new PartState(Machine.of(name, part))));
         this.known = this.parts.values().stream()
                 .map(part -> Part.newBuilder()
@@ -38,6 +40,26 @@ final class Machines<C, R> {
 
     Machine<C, R> own() {
         return own;
+    }
+
+    /** The application's own state machine, as a part. */
+    PartState application() {
+        return application;
+    }
+
+    /** The application's own state machine, and the parts. */
+    Stream<PartState> all() {
+        return Stream.concat(Stream.of(application), parts.values().stream());
+    }
+
+    /** Takes the state machines for this node alone. */
+    void take(String group, String node) {
+        all().forEach(part -> part.take(group, node));
+    }
+
+    /** The node has ended. */
+    void end() {
+        all().forEach(PartState::end);
     }
 
     /** The parts that this program has, in the order of their names. */
@@ -72,7 +94,6 @@ final class Machines<C, R> {
     }
 
     boolean needOneThread() {
-        return Stream.concat(Stream.of(own), parts.values().stream().map(PartState::machine))
-                .anyMatch(each -> each.state().needsOneThread());
+        return all().anyMatch(each -> each.machine().state().needsOneThread());
     }
 }

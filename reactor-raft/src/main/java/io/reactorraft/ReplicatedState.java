@@ -18,12 +18,8 @@ import io.reactorraft.spi.StartRefusedException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -34,8 +30,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>Sessions may be large, and a snapshot's metadata must not be. So sessions are the first bytes of its content.
  *
- * <p><b>Threads.</b> Apply thread only, but for {@link #machines}, {@link #index}, {@link #roster}, {@link #knownRules}, {@link #hasCommands}, {@link
- * #take} and {@link #end}.
+ * <p><b>Threads.</b> Apply thread only, but for {@link #machines}, {@link #index}, {@link #roster} and {@link #hasCommands}.
  */
 final class ReplicatedState {
 
@@ -46,26 +41,17 @@ final class ReplicatedState {
     private static final int ENTRY_OVERHEAD_BYTES = 32;
 
     private final Machines<?, ?> machines;
-    private final StateMachine<?, ?> machine; // the application's own
-    private final int knownRules;
-    private final KeptState first;
-    private final KeptState afterEmptySnapshot;
+    private final PartState application;
     private final RuntimeState runtime = new RuntimeState();
     private final TermStarts terms = new TermStarts();
     private volatile Roster roster = Roster.EMPTY;
     private volatile long index;
-    private volatile boolean isUsed; // the state machine was given something
-    private volatile @Nullable StateMachineUse use;
-    private volatile boolean hasCommands;
     private long term;
     private long bytes;
 
     ReplicatedState(Machines<?, ?> machines) {
         this.machines = machines;
-        this.machine = machines.own().state();
-        this.knownRules = Math.max(RuntimeState.FIRST_RULES, machine.version());
-        this.first = new KeptState(machine);
-        this.afterEmptySnapshot = new KeptState(machine);
+        this.application = machines.application();
     }
 
     /**
@@ -86,17 +72,17 @@ final class ReplicatedState {
 
     /** The latest version of the rules that this member's state machine knows. Any thread. */
     int knownRules() {
-        return knownRules;
+        return application.knownVersion();
     }
 
     /** Whether this member takes part in elections alone. Any thread. */
     boolean isElectionOnly() {
-        return machine instanceof ElectionOnly;
+        return !application.isPresent();
     }
 
     /** See {@link StateMachine#isFirstStateMachine}. */
     boolean isFirst() {
-        return machine.isFirstStateMachine();
+        return application.isFirstStateMachine();
     }
 
     /** What this member says of itself. */
@@ -104,48 +90,22 @@ final class ReplicatedState {
         return isElectionOnly() ? StateMachineKind.STATE_MACHINE_NONE : StateMachineKind.STATE_MACHINE_PRESENT;
     }
 
-    /** The states that snapshots may lack. Any thread. */
-    List<KeptState> kept() {
-        return Stream.concat(
-                        Stream.of(first, afterEmptySnapshot),
-                        machines.parts().stream().flatMap(PartState::kept))
-                .toList();
-    }
-
-    /** Takes the state machines for this node alone. Any thread. */
-    void take(String group, String node) {
-        if (!isElectionOnly()) {
-            use = StateMachineUse.by(group, node, machine);
-        }
-        machines.parts().forEach(part -> part.take(group, node));
-    }
-
-    /** The node has ended. Any thread. */
-    void end() {
-        StateMachineUse taken = use;
-        if (taken != null) {
-            taken.end(isUsed);
-        }
-        machines.parts().forEach(PartState::end);
-    }
-
     /** Whether commands came already, or all members had a state machine before the first one. Any thread. */
     boolean hasCommands() {
-        return hasCommands || runtime.takesCommands();
+        return application.hasCommands() || runtime.takesCommands();
     }
 
-    /** A command is about to be applied. */
-    void commandComes() {
-        if (isElectionOnly() && runtime.takesCommands()) {
+    /** A command is about to be applied to this part. Answers the version of the rules to follow. */
+    int commandComes(String part) {
+        if (!part.isEmpty()) {
+            machines.part(part, 0).commandComes();
+            return runtime.parts().getOrDefault(part, 0);
+        }
+        if (!application.isPresent() && runtime.takesCommands()) {
             throw new NewerRulesException("the entry is a command, and this member was built without a state machine");
         }
-        isUsed = true;
-        hasCommands = true;
-    }
-
-    /** A command is about to be applied to this part. */
-    void commandComes(String part) {
-        machines.part(part, 0).uses();
+        application.commandComes();
+        return runtime.rulesVersion();
     }
 
     /** The group goes on with these parts, in these versions. This member halts here if it does not know them. */
@@ -164,19 +124,19 @@ final class ReplicatedState {
 
     /** The time of the log was set back. */
     void timeSetBack(Instant time) {
-        machine.timeSetBack(time);
+        application.timeSetBack(time);
         runtime.parts().keySet().forEach(part -> machines.part(part, 0).timeSetBack(time));
     }
 
     /** The latest version that the state machine knows; 0: there is none. Any thread. */
     int stateVersion() {
-        return isElectionOnly() ? 0 : knownRules;
+        return application.stateVersion();
     }
 
     /** Stops a member that does not know the group's rules: its state would differ from the others' without notice. */
     void requireKnown(int rulesVersion) {
-        if (rulesVersion > knownRules) {
-            throw new NewerRulesException(rulesVersion, knownRules);
+        if (rulesVersion > application.knownVersion()) {
+            throw new NewerRulesException(rulesVersion, application.knownVersion());
         }
     }
 
@@ -228,8 +188,7 @@ final class ReplicatedState {
         runtime.begin(beginsWithState ? told.getStateMachines() : RuntimeState.FIRST_RULES);
         if (beginsWithState || told.getGeneration() > roster.generation()) {
             requireKnown(runtime.rulesVersion());
-            isUsed = true;
-            machine.begunAnew(runtime.rulesVersion());
+            application.begunAnew(runtime.rulesVersion());
         }
     }
 
@@ -250,10 +209,10 @@ final class ReplicatedState {
     }
 
     Captured capture(String groupId) {
-        Flux<ByteBuffer> ofMachine = machine.snapshot(runtime.rulesVersion()).map(ReplicatedState::copy);
+        Flux<ByteBuffer> ofMachine = application.capture(runtime.rulesVersion());
         List<Flux<ByteBuffer>> ofParts = captureParts();
         GroupState.Builder group =
-                runtime.capture().setStateVersion(stateVersion()).setHadCommands(hasCommands);
+                runtime.capture().setStateVersion(application.stateVersion()).setHadCommands(application.hasCommands());
         group.getPartsBuilderList()
                 .forEach(part ->
                         part.setStateVersion(machines.part(part.getName(), 0).knownVersion()));
@@ -309,13 +268,8 @@ final class ReplicatedState {
                     GroupState group = snapshot.getGroup();
                     requireKnown(RuntimeState.rulesOf(group));
                     group.getPartsList().forEach(part -> machines.part(part.getName(), part.getVersion()));
-                    SnapshotContent parts = SnapshotContent.ofApplication(content, group);
-                    Mono<Void> loaded = group.getStateVersion() == 0
-                            ? parts.hasState()
-                                    .flatMap(has ->
-                                            has ? restoreMachine(snapshot, parts) : restoreNothing(snapshot, parts))
-                            : restoreMachine(snapshot, parts);
-                    return loaded.then(parts.wasRead())
+                    SnapshotContent own = SnapshotContent.ofApplication(content, group);
+                    return application.restore(snapshot, own).then(own.wasRead())
                             .flatMap(end -> restoreParts(snapshot, content, applyThread)
                                     .then(Mono.<Void>fromCallable(() -> {
                                         restored(snapshot, end);
@@ -329,69 +283,11 @@ final class ReplicatedState {
     }
 
     private Mono<Void> restoreParts(SnapshotMetadata snapshot, Flux<ByteBuffer> content, Scheduler applyThread) {
-        GroupState group = snapshot.getGroup();
-        Map<String, Integer> places = new HashMap<>();
-        group.getPartsList().forEach(part -> places.put(part.getName(), places.size()));
         return Flux.fromIterable(machines.parts())
-                .concatMap(part -> Mono.defer(() -> {
-                            Integer place = places.get(part.name());
-                            return place == null
-                                    ? part.beginAgain()
-                                    : part.restore(
-                                            group.getParts(place),
-                                            SnapshotContent.ofPart(content, group, place + 1),
-                                            snapshot.getIndex());
-                        })
+                .concatMap(part -> Mono.defer(() -> part.restore(
+                                snapshot, SnapshotContent.ofPart(content, snapshot.getGroup(), part.name())))
                         .subscribeOn(applyThread))
                 .then();
-    }
-
-    /** The snapshot holds nothing: the group had no commands, its state machine wrote nothing, or there was none to write it. */
-    private Mono<Void> restoreNothing(SnapshotMetadata snapshot, SnapshotContent parts) {
-        GroupState group = snapshot.getGroup();
-        boolean hadCommands = group.hasHadCommands() ? group.getHadCommands() : !isFirst();
-        if (!hadCommands) { // the state with which the machine begins is the right one
-            if (!hasCommands) {
-                first.keep(RuntimeState.FIRST_RULES, snapshot.getIndex());
-            }
-            return isUsed && !isElectionOnly() ? first.restore("a state machine") : Mono.empty();
-        }
-        if (group.getHadCommands() && !isElectionOnly()) {
-            return Mono.error(new StartRefusedException(
-                    StartRefusedException.Kind.DAMAGED,
-                    "the snapshot at index " + snapshot.getIndex() + " lacks the state of the state machine: a member"
-                            + " without one took it, after commands. Replace this member"));
-        }
-        return restoreMachine(snapshot, parts)
-                .onErrorMap(
-                        error -> !parts.hasFailed() && !(error instanceof NewerRulesException),
-                        error -> new StartRefusedException(
-                                StartRefusedException.Kind.DAMAGED,
-                                "the state machine cannot read the snapshot at index " + snapshot.getIndex()
-                                        + ", which is empty like those of members without one. See StateMachine.isFirstStateMachine: "
-                                        + error,
-                                error));
-    }
-
-    private Mono<Void> restoreMachine(SnapshotMetadata snapshot, SnapshotContent parts) {
-        GroupState group = snapshot.getGroup();
-        if (isElectionOnly() && group.getTakesCommands()) {
-            return Mono.error(new NewerRulesException(
-                    "the snapshot holds the state of a state machine, and this member was built without one"));
-        }
-        boolean isNew = !isUsed;
-        isUsed = true;
-        hasCommands |= !group.hasHadCommands() || group.getHadCommands();
-        return afterEmptySnapshot
-                .load(
-                        parts,
-                        isNew,
-                        Math.max(RuntimeState.FIRST_RULES, RuntimeState.rulesOf(group)),
-                        snapshot.getIndex())
-                .onErrorMap(
-                        error -> group.getStateVersion() > knownRules && !parts.hasFailed(),
-                        error -> NewerRulesException.unreadable(
-                                "the state machine", group.getStateVersion(), knownRules, error));
     }
 
     private void restored(SnapshotMetadata snapshot, ByteString sessions) throws InvalidProtocolBufferException {

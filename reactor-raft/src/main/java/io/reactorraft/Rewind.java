@@ -37,7 +37,7 @@ final class Rewind {
     Rewind(NodeContext node, ReplicatedState state) {
         this.node = node;
         this.state = state;
-        this.kept = state.kept();
+        this.kept = state.machines().all().flatMap(PartState::kept).toList();
     }
 
     /** Saves the state if there is no snapshot, and this entry is the first command. Answers whether it is the first command. */

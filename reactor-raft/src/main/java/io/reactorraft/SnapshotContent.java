@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.proto.GroupState;
+import io.reactorraft.proto.Part;
 import io.reactorraft.proto.PartPiece;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -42,9 +43,10 @@ final class SnapshotContent {
         return new SnapshotContent(whole, group, group.getPartsCount() + 1);
     }
 
-    /** The same for a part; {@code number} is its place among the group's parts, from 1. */
-    static SnapshotContent ofPart(Flux<ByteBuffer> whole, GroupState group, int number) {
-        return new SnapshotContent(whole, group, number);
+    /** The same for the part of this name. If the snapshot lacks the part, nothing is to be read. */
+    static SnapshotContent ofPart(Flux<ByteBuffer> whole, GroupState group, String name) {
+        int place = group.getPartsList().stream().map(Part::getName).toList().indexOf(name);
+        return new SnapshotContent(whole, group, place + 1);
     }
 
     /** What parts and application wrote, in this order, as the others read it. */

@@ -75,7 +75,8 @@
  *   ReplicatedState        the whole state: the application's, the runtime's and the members
  *   ElectionOnly           the state machine of a node without one
  *   Machines               all state machines of the node, each a Machine with its codecs
- *   PartState              one part beside the application's own state
+ *   PartState              one part of the state: the application's own state machine, or one beside it
+ *   SnapshotShare          what a snapshot has for one part
  *   KeptState              a state that a snapshot stands for without holding its bytes
  *   StateMachineUse        keeps two nodes from using one state machine object
  *   SettingsAgreement      has the leader propose settings, rules and the time

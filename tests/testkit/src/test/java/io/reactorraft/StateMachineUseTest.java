@@ -62,18 +62,18 @@ class StateMachineUseTest {
     @Test
     void nodesThatOnlyElectALeaderHaveNoStateToMix() {
         ElectionOnly nothing = new ElectionOnly();
-        new ReplicatedState(Machines.of(nothing)).take("a", "a/n1");
-        assertThatCode(() -> new ReplicatedState(Machines.of(nothing)).take("a", "a/n2"))
+        Machines.of(nothing).take("a", "a/n1");
+        assertThatCode(() -> Machines.of(nothing).take("a", "a/n2"))
                 .doesNotThrowAnyException();
     }
 
     /** One that only hands commands on, for instance. */
     @Test
     void itMayServeSeveralGroups() {
-        new ReplicatedState(Machines.of(machine)).take("a", "a/n1");
-        assertThatCode(() -> new ReplicatedState(Machines.of(machine)).take("b", "b/n1"))
+        Machines.of(machine).take("a", "a/n1");
+        assertThatCode(() -> Machines.of(machine).take("b", "b/n1"))
                 .doesNotThrowAnyException();
-        assertThatThrownBy(() -> new ReplicatedState(Machines.of(machine)).take("b", "b/n2"))
+        assertThatThrownBy(() -> Machines.of(machine).take("b", "b/n2"))
                 .hasMessageContaining("serves b/n1");
     }
 }
