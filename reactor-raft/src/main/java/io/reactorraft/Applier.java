@@ -5,7 +5,6 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.NewerRulesException;
-import io.reactorraft.replicated.SharedSettings;
 import io.reactorraft.spi.Metric;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -48,10 +47,9 @@ final class Applier<C, R> {
     private final ArrayDeque<ApplierJob> jobs = new ArrayDeque<>();
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private final TaskWatchdog watchdog;
-    private volatile int openSessions;
+    private final Machines<C, R> machines;
+    private volatile AppliedView view;
     private volatile @Nullable Long restoresSince;
-    private volatile @Nullable SharedSettings
-            settingsBefore; // while entries are applied again: a promised lease must not lapse
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
     private final ApplierStages stages;
     private final Restoration restoration;
@@ -63,6 +61,8 @@ final class Applier<C, R> {
         this.node = node;
         this.settings = node.settings();
         this.state = new ReplicatedState(machines);
+        this.machines = machines;
+        this.view = state.view();
         this.appended = new AppendedProposals<>(settings.id());
         this.rewind = new Rewind(node, state);
         this.application = new EntryApplication<>(state, appended);
@@ -73,7 +73,7 @@ final class Applier<C, R> {
         this.watchdog = new TaskWatchdog(
                 queue,
                 settings.config().slowApply(),
-                () -> settings.logPrefix() + ": " + application.machine() + ", after index " + state.index() + ",");
+                () -> settings.logPrefix() + ": " + application.machine() + ", after index " + view.index() + ",");
     }
 
     /** The loop begins. From now on {@code toLoop} is told what was applied. */
@@ -136,10 +136,20 @@ final class Applier<C, R> {
         return refused != null || at == null ? refused : at.refusal();
     }
 
-    /** The settings that the log has put in force. Any thread. */
-    SharedSettings sharedSettings() {
-        SharedSettings before = settingsBefore;
-        return before == null ? state.runtime().settings() : before;
+    /** What is applied. Any thread. */
+    AppliedView view() {
+        return view;
+    }
+
+    /** Shows the state to other threads, unless it has yet to come back to where it was before a rewind. */
+    private void renewView() {
+        if (!isRewound()) {
+            view = state.view();
+        }
+    }
+
+    private boolean isRewound() {
+        return state.index() < view.index();
     }
 
     /** The proposals of this node that are in the log and not applied yet. */
@@ -147,14 +157,8 @@ final class Applier<C, R> {
         return appended;
     }
 
-    /** Sessions open as of the last batch. Any thread. */
-    int openSessions() {
-        return openSessions;
-    }
-
-    /** The state that it applies entries to. */
-    ReplicatedState state() {
-        return state;
+    Machines<C, R> machines() {
+        return machines;
     }
 
     /**
@@ -200,7 +204,6 @@ final class Applier<C, R> {
             readRange(job);
         } else {
             jobs.poll();
-            settingsBefore = job.isRepeated ? null : settingsBefore;
             report(job, job.changes);
         }
         answerReads();
@@ -208,7 +211,7 @@ final class Applier<C, R> {
 
     private void report(ApplierJob job, List<Entry> changes) {
         if (!job.isRepeated) {
-            listener().applied(job.work, changes, state.roster());
+            listener().applied(job.work, changes, view.roster());
         }
     }
 
@@ -251,6 +254,7 @@ final class Applier<C, R> {
             boolean isFirstCommand = rewind.saveBeforeFirstCommand(job.peek());
             if ((beginsBatch || isFirstCommand)
                     && skipping.looksAhead(job.peek().getIndex())) {
+                renewView();
                 return false;
             }
             beginsBatch = false;
@@ -269,15 +273,16 @@ final class Applier<C, R> {
         }
         queue.progressed();
         long took = node.nanoTime() - begin;
-        openSessions = state.runtime().sessions().size();
+        renewView();
         node.record(Metric.APPLY_DURATION, took);
         return true;
     }
 
     private void halt(ApplierJob job, Entry entry, Throwable failure) {
         reads.fail(skipping.haltAt(entry, failure).refusal());
+        renewView();
         if (!job.isRepeated) {
-            listener().halted(List.copyOf(job.changes), state.roster(), skipping.configuredUpTo());
+            listener().halted(List.copyOf(job.changes), view.roster(), skipping.configuredUpTo());
         }
         job.changes.clear();
     }
@@ -287,12 +292,9 @@ final class Applier<C, R> {
             passOver(entry);
             return;
         }
+        boolean awaitsAnswer = false;
         switch (entry.getType()) {
-            case ENTRY_NORMAL -> {
-                if (!entry.getData().isEmpty()) {
-                    application.apply(entry);
-                }
-            }
+            case ENTRY_NORMAL -> awaitsAnswer = !entry.getData().isEmpty() && application.apply(entry);
             case ENTRY_CONF_CHANGE, ENTRY_CONF_CHANGE_V2 -> {
                 state.tellIfBegunAnew(entry);
                 changes.add(entry);
@@ -300,6 +302,10 @@ final class Applier<C, R> {
             case UNRECOGNIZED -> throw new NewerRulesException("the entry is of type " + entry.getTypeValue());
         }
         state.applied(entry);
+        if (awaitsAnswer) {
+            renewView();
+            appended.applied(entry, null);
+        }
     }
 
     private void passOver(Entry entry) {
@@ -307,9 +313,14 @@ final class Applier<C, R> {
         state.skipped(entry);
     }
 
-    /** Whether there is a state to capture. Apply thread. */
+    /** Whether there is a state to capture. Any thread; only the apply thread gets an answer that lasts. */
     boolean mayCapture() {
-        return stages.now().hasWholeState() && state.index() > 0;
+        return stages.now().hasWholeState() && view.index() > 0;
+    }
+
+    /** Captures the state; null if there is none to capture just now. Apply thread. */
+    ReplicatedState.@Nullable Captured capture() {
+        return mayCapture() && !isRewound() ? state.capture(settings.groupId()) : null;
     }
 
     /** Runs the task between two batches. */
@@ -322,7 +333,7 @@ final class Applier<C, R> {
         restoresSince = node.nanoTime();
         return restoration.recover(snapshot).doOnSuccess(done -> {
             restoresSince = null;
-            openSessions = state.runtime().sessions().size();
+            renewView();
         });
     }
 
@@ -360,19 +371,18 @@ final class Applier<C, R> {
 
     private void restored(SnapshotMetadata snapshot) {
         restoresSince = null;
-        openSessions = state.runtime().sessions().size();
         if (stages.now() == ApplierStage.REWINDING) {
             long last = skipping.haltedIndex();
             reads.answerFrom(last); // none sees the older state
             jobs.addFirst(ApplierJob.again(snapshot.getIndex() + 1, last));
             resume();
         } else if (!hasEnded() && !rewind.isBegunWith(snapshot)) { // else a leader's snapshot is about to come
-            settingsBefore = null;
+            renewView();
             skipping.free(); // the snapshot stands in for the entry that could not be applied
             if (snapshot.getIndex() >= overtakenBy) {
                 stages.moveTo(ApplierStage.APPLYING);
             }
-            listener().restored(snapshot, state.roster());
+            listener().restored(snapshot, view.roster());
             answerReads();
             applyNext();
         }
@@ -392,14 +402,19 @@ final class Applier<C, R> {
 
         @Override
         public void load(SnapshotMetadata snapshot) {
-            settingsBefore = sharedSettings();
             Applier.this.load(snapshot);
         }
 
         @Override
         public void goOnAfter(Entry poison) {
             passOver(poison);
+            renewView();
             resume();
+        }
+
+        @Override
+        public AppliedView view() {
+            return view;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.reactorraft;
 
 import io.reactorraft.proto.Payload;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Keeps commands of a part back until the group has the part. {@link SettingsAgreement} has it begin once all members know it. A member
@@ -11,12 +12,12 @@ import java.util.List;
  */
 final class EarlyCommands {
     private final NodeContext node;
-    private final ReplicatedState state;
+    private final Supplier<AppliedView> applied;
     private final KnownRules rules;
 
-    EarlyCommands(NodeContext node, ReplicatedState state, KnownRules rules) {
+    EarlyCommands(NodeContext node, Supplier<AppliedView> applied, KnownRules rules) {
         this.node = node;
-        this.state = state;
+        this.applied = applied;
         this.rules = rules;
     }
 
@@ -24,7 +25,7 @@ final class EarlyCommands {
     boolean isEarly(Payload command, String leaderId) {
         String part = command.getPart();
         return !part.isEmpty()
-                && state.runtime().parts().getOrDefault(part, 0) == 0
+                && applied.get().parts().getOrDefault(part, 0) == 0
                 && (leaderId.equals(node.settings().id()) || !rules.knows(leaderId, part)); // or it looks itself
     }
 

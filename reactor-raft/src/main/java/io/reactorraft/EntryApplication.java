@@ -28,10 +28,14 @@ final class EntryApplication<R> {
         this.proposals = proposals;
     }
 
-    /** If this throws, the replica must not go past the entry. The proposer has been told that the outcome is unknown. */
-    void apply(Entry entry) throws InvalidProtocolBufferException {
+    /**
+     * If this throws, the replica must not go past the entry. The proposer has been told that the outcome is unknown.
+     *
+     * @return whether the proposer has yet to be told: an entry of the runtime's own must show in the {@link AppliedView} first
+     */
+    boolean apply(Entry entry) throws InvalidProtocolBufferException {
         try {
-            applyPayload(entry, read(entry));
+            return applyPayload(entry, read(entry));
         } catch (Throwable failure) {
             proposals.fail(
                     entry,
@@ -105,7 +109,7 @@ final class EntryApplication<R> {
         return payload.getKind() == kind ? payload.getSkippedIndex() : 0;
     }
 
-    private void applyPayload(Entry entry, Payload payload) throws InvalidProtocolBufferException {
+    private boolean applyPayload(Entry entry, Payload payload) throws InvalidProtocolBufferException {
         long before = shared.timeMillis();
         shared.entered(payload);
         state.requireKnown(shared.rulesVersion());
@@ -116,7 +120,7 @@ final class EntryApplication<R> {
         if (shared.followsRejected(entry.getTerm(), index)) {
             proposals.fail(
                     entry, new RaftException.Rejected("not applied: an earlier command of its stream was rejected"));
-            return;
+            return false;
         }
         switch (payload.getKind()) {
             case COMMAND, PART_COMMAND -> {
@@ -125,25 +129,20 @@ final class EntryApplication<R> {
                 } else {
                     applyOnce(entry, payload);
                 }
+                return false;
             }
             case TARGET -> {
                 state.aimAt(payload.getBody());
-                proposals.applied(entry, null);
+                return true;
             }
-            case PARTS -> {
-                state.beginParts(PartList.parseFrom(payload.getBody()).getPartsList());
-                shared.apply(payload, index);
-                proposals.applied(entry, null);
-            }
-            default -> {
-                RaftException refused = shared.apply(payload, index);
-                if (refused == null) {
-                    proposals.applied(entry, null);
-                } else {
-                    proposals.fail(entry, refused);
-                }
-            }
+            case PARTS -> state.beginParts(PartList.parseFrom(payload.getBody()).getPartsList());
+            default -> {}
         }
+        RaftException refused = shared.apply(payload, index);
+        if (refused != null) {
+            proposals.fail(entry, refused);
+        }
+        return refused == null;
     }
 
     private void applyCommand(Entry entry, Payload payload) {

@@ -7,6 +7,7 @@ import io.reactorraft.spi.PeerStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class FirstCommands {
     private final NodeContext node;
     private final MemberDirectory members;
-    private final ReplicatedState state;
+    private final Supplier<AppliedView> applied;
 
-    FirstCommands(NodeContext node, MemberDirectory members, ReplicatedState state) {
+    FirstCommands(NodeContext node, MemberDirectory members, Supplier<AppliedView> applied) {
         this.node = node;
         this.members = members;
-        this.state = state;
+        this.applied = applied;
     }
 
     /** Why no command may be appended here, or handed to this leader; null if it may. */
     @Nullable
     RaftException objection(String leaderId) {
-        if (state.hasCommands()) {
+        if (applied.get().hasCommands()) {
             return null;
         }
         Map<String, PeerStatus> known = known();
@@ -40,7 +41,7 @@ final class FirstCommands {
         }
         TreeSet<String> without = new TreeSet<>();
         for (String id : members.roster().members().keySet()) {
-            if (id.equals(node.settings().id()) ? state.isElectionOnly() : mayLackOne(known.get(id))) {
+            if (id.equals(node.settings().id()) ? applied.get().program().isElectionOnly() : mayLackOne(known.get(id))) {
                 without.add(id);
             }
         }
@@ -56,7 +57,7 @@ final class FirstCommands {
     /** Whether every member says that it has a state machine. */
     boolean isSaidByAll() {
         Map<String, PeerStatus> known = known();
-        return !state.isElectionOnly()
+        return !applied.get().program().isElectionOnly()
                 && members.roster().members().keySet().stream()
                         .filter(id -> !id.equals(node.settings().id()))
                         .allMatch(id -> says(known.get(id)) == StateMachineKind.STATE_MACHINE_PRESENT);
@@ -75,7 +76,7 @@ final class FirstCommands {
         }
         return switch (says(peer)) {
             case STATE_MACHINE_PRESENT -> false;
-            case STATE_MACHINE_NOT_SAID -> state.isFirst();
+            case STATE_MACHINE_NOT_SAID -> applied.get().program().isFirst();
             case STATE_MACHINE_NONE, UNRECOGNIZED -> true;
         };
     }

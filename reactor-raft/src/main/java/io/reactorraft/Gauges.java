@@ -28,7 +28,7 @@ final class Gauges {
         node.record(Metric.IS_LEADER, leads ? 1 : 0);
         node.record(Metric.COMMIT_INDEX, core.commitIndex());
         node.record(Metric.APPLIED_INDEX, core.appliedIndex());
-        node.record(Metric.SESSIONS_OPEN, applier.openSessions());
+        node.record(Metric.SESSIONS_OPEN, applier.view().openSessions());
         node.record(Metric.SIGNALS_WAITING, signalsThatWait());
         Map<String, Long> now = new HashMap<>();
         for (Peer peer : peers) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -27,18 +28,18 @@ final class KnownRules {
 
     private final NodeContext node;
     private final MemberDirectory members;
-    private final ReplicatedState state;
+    private final Supplier<AppliedView> applied;
 
-    KnownRules(NodeContext node, MemberDirectory members, ReplicatedState state) {
+    KnownRules(NodeContext node, MemberDirectory members, Supplier<AppliedView> applied) {
         this.node = node;
         this.members = members;
-        this.state = state;
+        this.applied = applied;
     }
 
     /** The highest version that every member knows, and at least the version in force. */
     int toAll() {
-        int inForce = state.runtime().rulesVersion();
-        int known = state.knownRules();
+        int inForce = applied.get().rulesVersion();
+        int known = applied.get().program().knownRules();
         if (known <= inForce) {
             return inForce; // as always, unless members are being upgraded: nobody need be asked
         }
@@ -47,9 +48,9 @@ final class KnownRules {
 
     /** Parts that every member knows, in the latest version that all know, if that is not in force yet. */
     List<Part> partsToAll() {
-        SortedMap<String, Integer> inForce = state.runtime().parts();
+        SortedMap<String, Integer> inForce = applied.get().parts();
         List<Part> news = new ArrayList<>();
-        for (Part own : state.machines().known()) {
+        for (Part own : applied.get().program().parts()) {
             int now = inForce.getOrDefault(own.getName(), 0);
             if (own.getVersion() > now) { // only then need anybody be asked
                 int ofOthers = leastOfOthers(each -> versionOf(own.getName(), each.getPartsList()), 0);
@@ -83,13 +84,13 @@ final class KnownRules {
 
     /** The latest version of the part that this node knows; 0: it was built without the part. */
     private int latest(String part) {
-        return versionOf(part, state.machines().known());
+        return versionOf(part, applied.get().program().parts());
     }
 
     /** All parts, as people are shown them. */
     List<RaftStatus.Part> parts() {
-        SortedMap<String, Integer> all = new TreeMap<>(state.runtime().parts());
-        state.machines().known().forEach(part -> all.putIfAbsent(part.getName(), 0));
+        SortedMap<String, Integer> all = new TreeMap<>(applied.get().parts());
+        applied.get().program().parts().forEach(part -> all.putIfAbsent(part.getName(), 0));
         return all.entrySet().stream()
                 .map(part -> new RaftStatus.Part(
                         part.getKey(),
@@ -120,8 +121,8 @@ final class KnownRules {
      * or takes commands, only since all members knew these rules.
      */
     boolean undoes() {
-        boolean wasAgreed = state.runtime().takesCommands()
-                || state.runtime().parts().values().stream().anyMatch(version -> version > 0);
+        boolean wasAgreed = applied.get().takesCommands()
+                || applied.get().parts().values().stream().anyMatch(version -> version > 0);
         return leastOfOthers(Standing::getRuntimeVersion, wasAgreed ? UNDOES : 0) >= UNDOES;
     }
 

@@ -82,7 +82,7 @@ final class LeaseKeeping {
         if (node.config().leaseReads()) {
             return false;
         }
-        SharedSettings settings = applier.sharedSettings();
+        SharedSettings settings = applier.view().settings();
         boolean hadLeases = settings.decided() || settings.leaseReads(); // by a decision, or by all configurations
         boolean free = !remembers && core.appliedIndex() >= committedAtStart && !hadLeases;
         if (free && !mayHaveForgottenDecision) {

@@ -124,7 +124,7 @@ final class LocalNode<C, R> implements RaftNode<C, R> {
 
     @Override
     public boolean hasLeaseReads() {
-        return parts.applier().sharedSettings().leaseReads();
+        return parts.applier().view().settings().leaseReads();
     }
 
     @Override

@@ -26,7 +26,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
 
     /** The application's own state. */
     static <C, R> RaftPart<?, C, R> ofApplication(NodeParts<C, R> parts) {
-        StateMachine<?, ?> state = parts.applier().state().machines().own().state();
+        StateMachine<?, ?> state = parts.applier().machines().own().state();
         @SuppressWarnings("unchecked") // the node has these types from it
         StateMachine<C, R> own = (StateMachine<C, R>) state;
         return new LocalPart<>(parts, own, parts.proposer());
@@ -35,7 +35,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     /** The part whose state machine is of this type. */
     @SuppressWarnings("unchecked") // the class says what its commands are, and the proposal names the part
     static <S extends StateMachine<C, R>, C, R> RaftPart<S, C, R> of(NodeParts<?, ?> parts, Class<S> type) {
-        List<PartState> found = parts.applier().state().machines().parts().stream()
+        List<PartState> found = parts.applier().machines().parts().stream()
                 .filter(part -> type.isInstance(part.machine().state()))
                 .toList();
         if (found.size() != 1) {

@@ -28,8 +28,8 @@ final class LoopStart {
         LeaseKeeping leases = new LeaseKeeping(node, parts.applier(), core);
         AppliedWork applied = new AppliedWork(parts, leases);
         parts.applier().begin(applied);
-        if (parts.applier().state().index() > 0) {
-            configurations.beginWith(parts.applier().state().roster());
+        if (parts.applier().view().index() > 0) {
+            configurations.beginWith(parts.applier().view().roster());
             configurations.recognise(core);
         }
         parts.status().begin(core);
@@ -66,7 +66,7 @@ final class LoopStart {
     private void join(MessageFilter filter, LostLeader lostLeader) {
         PeerGate gate = new PeerGate(parts, filter, lostLeader, new PeerRequests<>(parts, recovery));
         running.add(node.services().transport().join(node.groupId(), gate));
-        if (parts.applier().state().index() > 0) {
+        if (parts.applier().view().index() > 0) {
             parts.configurations().dial();
         }
     }

@@ -19,18 +19,19 @@ final class Machines<C, R> {
     private final Machine<C, R> own;
     private final PartState application;
     private final SortedMap<String, PartState> parts = new TreeMap<>();
-    private final List<Part> known;
+    private final Program program;
 
     Machines(StateMachine<C, R> own, Map<String, StateMachine<?, ?>> parts) {
         this.own = Machine.of("", own);
         this.application = new PartState(this.own);
         parts.forEach((name, part) -> this.parts.put(name, new PartState(Machine.of(name, part))));
-        this.known = this.parts.values().stream()
+        List<Part> known = this.parts.values().stream()
                 .map(part -> Part.newBuilder()
                         .setName(part.name())
                         .setVersion(part.knownVersion())
                         .build())
                 .toList();
+        this.program = new Program(application.stateVersion(), application.isFirstStateMachine(), known);
     }
 
     /** One state machine, and no parts. */
@@ -67,9 +68,8 @@ final class Machines<C, R> {
         return parts.values();
     }
 
-    /** The same, as other members are told. */
-    List<Part> known() {
-        return known;
+    Program program() {
+        return program;
     }
 
     /**

@@ -33,7 +33,7 @@ record NodeParts<C, R>(
         GroupClock clock = new GroupClock(
                 node.threads().wallClock(),
                 node.threads().nanoTime(),
-                applier.state().runtime()::timeMillis);
+                () -> applier.view().timeMillis());
         PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock);
         PendingReads reads = new PendingReads(node, directory, applier);
         NodeHealth health = new NodeHealth(node);

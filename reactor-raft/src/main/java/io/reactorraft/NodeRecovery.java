@@ -39,7 +39,7 @@ final class NodeRecovery {
     private volatile SnapshotMetadata snapshot = SnapshotMetadata.getDefaultInstance();
     private volatile List<Entry> firstsOfTerms = List.of();
 
-    /** {@code stateMachine}: see {@link ReplicatedState#stateVersion}. */
+    /** {@code stateMachine}: see {@link Program#stateVersion}. */
     NodeRecovery(NodeContext node, MemberDirectory members, int stateMachine) {
         this.settings = node.settings();
         this.services = node.services();

@@ -31,7 +31,7 @@ final class NodeStart<C, R> implements Disposable {
         this.node = parts.node();
         this.parts = parts;
         this.recovery = new NodeRecovery(
-                node, parts.directory(), parts.applier().state().stateVersion());
+                node, parts.directory(), parts.applier().view().program().stateVersion());
         this.ticker = new Ticker(
                 node.loop().worker(),
                 node.config().heartbeatInterval(),
@@ -43,7 +43,7 @@ final class NodeStart<C, R> implements Disposable {
         NodeSettings settings = node.settings();
         // Most clusters keep the default name, and a process may run nodes of several.
         String group = settings.clusterId() + '/' + settings.groupId() + settings.members();
-        parts.applier().state().machines().take(group, settings.logPrefix());
+        parts.applier().machines().take(group, settings.logPrefix());
         running.add(ticker);
         ticker.begin();
         return recovery.open().then(Mono.defer(() -> recovery.isToFindItsGroup() ? findGroup() : restoreAndBegin()));

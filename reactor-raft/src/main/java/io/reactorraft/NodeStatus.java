@@ -62,7 +62,7 @@ final class NodeStatus implements RunLoop.Turn {
         this.health = health;
         this.clock = clock;
         this.view = new PeerView(node, members);
-        this.rules = new KnownRules(node, members, applier.state());
+        this.rules = new KnownRules(node, members, applier::view);
         this.gauges = new Gauges(node, applier);
         this.tickNanos = node.config().heartbeatInterval().toNanos();
     }
@@ -153,7 +153,7 @@ final class NodeStatus implements RunLoop.Turn {
     @Override
     public boolean take(RawNode core) {
         Roster known = members.roster();
-        SortedMap<String, Integer> inForce = applier.state().runtime().parts();
+        SortedMap<String, Integer> inForce = applier.view().parts();
         if (!known.equals(shown) || !inForce.equals(partsInForce)) {
             shown = known;
             partsInForce = inForce;
@@ -201,15 +201,16 @@ final class NodeStatus implements RunLoop.Turn {
                 && before.getVote().equals(core.vote())
                 && before.getLeaderId().equals(core.leaderId());
         if (!same) {
+            Program program = applier.view().program();
             standing = Standing.newBuilder()
                     .setRole(role)
                     .setTerm(core.term())
                     .setVote(core.vote())
                     .setLeaderId(core.leaderId())
-                    .setRulesVersion(applier.state().knownRules())
+                    .setRulesVersion(program.knownRules())
                     .setRuntimeVersion(KnownRules.LATEST)
-                    .setStateMachine(applier.state().kind())
-                    .addAllParts(applier.state().machines().known())
+                    .setStateMachine(program.kind())
+                    .addAllParts(program.parts())
                     .setMaxEntryBytes(node.services().log().maxEntryBytes())
                     .build();
         }

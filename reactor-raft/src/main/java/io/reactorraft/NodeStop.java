@@ -42,7 +42,7 @@ final class NodeStop {
         parts.reads().refuse(why);
         Mono<Void> leave = node.lifecycle().hasFailed() ? Mono.empty() : leave();
         return run(leave, Mono.defer(this::endParts).subscribeOn(node.threads().loop()))
-                .then(Mono.fromRunnable(parts.applier().state().machines()::end));
+                .then(Mono.fromRunnable(parts.applier().machines()::end));
     }
 
     /** Whatever becomes of {@code leave}, everybody is told, and port and log are closed. */

@@ -69,12 +69,12 @@ final class PendingProposals<R> implements RunLoop.Turn {
         this.applier = applier;
         this.clock = clock;
         this.budget = new ProposalBudget(node.config());
-        this.forwarding = new Forwarding<>(node, members, applier.state().machines());
+        this.forwarding = new Forwarding<>(node, members, applier.machines());
         this.entryLimit = new EntryLimit(node.settings(), node.services());
-        this.rules = new KnownRules(node, members, applier.state());
+        this.rules = new KnownRules(node, members, applier::view);
         this.skips = new SkipCheck(node, members);
-        this.firstCommands = new FirstCommands(node, members, applier.state());
-        this.earlyCommands = new EarlyCommands(node, applier.state(), rules);
+        this.firstCommands = new FirstCommands(node, members, applier::view);
+        this.earlyCommands = new EarlyCommands(node, applier::view, rules);
         this.appended = applier.appended();
     }
 
@@ -207,7 +207,7 @@ final class PendingProposals<R> implements RunLoop.Turn {
         } else if (proposed.getSessionId() > 0 && letsCommandsStand) {
             draft = proposed.toBuilder().setStands(true).build();
         }
-        return EntryStamp.on(draft, applier.state().runtime().rulesVersion(), clock);
+        return EntryStamp.on(draft, applier.view().rulesVersion(), clock);
     }
 
     private void append(RawNode core, List<PendingProposal<R>> batch, List<ByteString> entries) {

@@ -58,7 +58,7 @@ final class PendingReads implements RunLoop.Turn {
         this.lease = new Lease(
                 node.threads().nanoTime(),
                 node.threads().wallClock(),
-                () -> applier.sharedSettings().leaseReads());
+                () -> applier.view().settings().leaseReads());
     }
 
     /** Makes room for a read. Answers why there is none, or null. */

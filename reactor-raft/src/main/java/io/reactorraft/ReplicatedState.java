@@ -10,7 +10,6 @@ import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.MembershipChange;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.proto.StateMachineKind;
 import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.replicated.RuntimeState;
@@ -30,7 +29,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>Sessions may be large, and a snapshot's metadata must not be. So sessions are the first bytes of its content.
  *
- * <p><b>Threads.</b> Apply thread only, but for {@link #machines}, {@link #index}, {@link #roster} and {@link #hasCommands}.
+ * <p><b>Threads.</b> Apply thread only. Other threads get a {@link #view}.
  */
 final class ReplicatedState {
 
@@ -44,8 +43,8 @@ final class ReplicatedState {
     private final PartState application;
     private final RuntimeState runtime = new RuntimeState();
     private final TermStarts terms = new TermStarts();
-    private volatile Roster roster = Roster.EMPTY;
-    private volatile long index;
+    private Roster roster = Roster.EMPTY;
+    private long index;
     private long term;
     private long bytes;
 
@@ -70,29 +69,20 @@ final class ReplicatedState {
         return runtime;
     }
 
-    /** The latest version of the rules that this member's state machine knows. Any thread. */
-    int knownRules() {
-        return application.knownVersion();
-    }
-
-    /** Whether this member takes part in elections alone. Any thread. */
-    boolean isElectionOnly() {
-        return !application.isPresent();
-    }
-
-    /** See {@link StateMachine#isFirstStateMachine}. */
-    boolean isFirst() {
-        return application.isFirstStateMachine();
-    }
-
-    /** What this member says of itself. */
-    StateMachineKind kind() {
-        return isElectionOnly() ? StateMachineKind.STATE_MACHINE_NONE : StateMachineKind.STATE_MACHINE_PRESENT;
-    }
-
-    /** Whether commands came already, or all members had a state machine before the first one. Any thread. */
-    boolean hasCommands() {
-        return application.hasCommands() || runtime.takesCommands();
+    AppliedView view() {
+        return new AppliedView(
+                machines.program(),
+                index,
+                bytes,
+                roster,
+                runtime.settings(),
+                runtime.rulesVersion(),
+                runtime.parts(),
+                runtime.timeMillis(),
+                runtime.takesCommands(),
+                application.hasCommands() || runtime.takesCommands(),
+                runtime.skippedIndex(),
+                runtime.sessions().size());
     }
 
     /** A command is about to be applied to this part. Answers the version of the rules to follow. */
@@ -128,11 +118,6 @@ final class ReplicatedState {
         runtime.parts().keySet().forEach(part -> machines.part(part, 0).timeSetBack(time));
     }
 
-    /** The latest version that the state machine knows; 0: there is none. Any thread. */
-    int stateVersion() {
-        return application.stateVersion();
-    }
-
     /** Stops a member that does not know the group's rules: its state would differ from the others' without notice. */
     void requireKnown(int rulesVersion) {
         if (rulesVersion > application.knownVersion()) {
@@ -140,19 +125,9 @@ final class ReplicatedState {
         }
     }
 
-    /** The members as of {@link #index}. Any thread. */
-    Roster roster() {
-        return roster;
-    }
-
-    /** The index of the last entry that was applied. Any thread. */
+    /** The index of the last entry that was applied. */
     long index() {
         return index;
-    }
-
-    /** Bytes of entries applied since the process began. */
-    long logBytes() {
-        return bytes;
     }
 
     /** Counts the entry as applied. */
@@ -201,11 +176,6 @@ final class ReplicatedState {
     void skipped(Entry entry) {
         runtime.skipped(entry.getIndex());
         follow(entry);
-    }
-
-    /** Whether an entry after {@code index} was passed over. Any thread. */
-    boolean hasSkippedAfter(long index) {
-        return runtime.skippedIndex() > index;
     }
 
     Captured capture(String groupId) {

@@ -78,9 +78,9 @@ final class Restoration {
     }
 
     private Mono<Void> load(SnapshotMetadata snapshot) {
-        warnOfLater("the state machine", snapshot.getGroup().getStateVersion(), state.knownRules());
+        warnOfLater("the state machine", snapshot.getGroup().getStateVersion(), state.machines().program().knownRules());
         state.machines()
-                .known()
+                .program().parts()
                 .forEach(known -> snapshot.getGroup().getPartsList().stream()
                         .filter(part -> part.getName().equals(known.getName()))
                         .forEach(part ->

@@ -3,7 +3,6 @@ package io.reactorraft;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.PartList;
 import io.reactorraft.proto.Payload;
-import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.replicated.SharedSettings;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -37,13 +36,13 @@ final class SettingsAgreement {
         this.clock = clock;
         this.proposals = proposals;
         this.own = SharedSettings.of(node.config());
-        this.rules = new KnownRules(node, directory, applier.state());
-        this.commands = new FirstCommands(node, directory, applier.state());
+        this.rules = new KnownRules(node, directory, applier::view);
+        this.commands = new FirstCommands(node, directory, applier::view);
     }
 
     /** Once a tick, while this node leads. */
     void tick() {
-        RuntimeState shared = applier.state().runtime();
+        AppliedView shared = applier.view();
         int version = rules.toAll();
         boolean agreed =
                 shared.settings().agreedWith(own).equals(shared.settings()) && version == shared.rulesVersion();

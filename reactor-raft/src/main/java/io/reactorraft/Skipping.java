@@ -33,6 +33,8 @@ final class Skipping {
     interface Steps {
         ApplyListener listener();
 
+        AppliedView view();
+
         /** Loads the snapshot from which entries are applied again. */
         void load(SnapshotMetadata snapshot);
 
@@ -183,7 +185,7 @@ final class Skipping {
     private void reportConfiguration() {
         long configuredUpTo = search.configuredUpTo();
         if (configuredUpTo > 0) {
-            applier.listener().halted(List.of(), state.roster(), configuredUpTo);
+            applier.listener().halted(List.of(), applier.view().roster(), configuredUpTo);
         }
     }
 
@@ -216,10 +218,10 @@ final class Skipping {
 
     /** A leader's snapshot may stand for the {@code UNDO} of an entry that was applied here. */
     void reportUndoneBy(SnapshotMetadata snapshot) {
-        long applied = state.index();
+        long applied = applier.view().index();
         long mayBeApplied = halt == null ? Math.max(applied, lastIndexAtStart) : applied;
         for (long index : snapshot.getGroup().getPassedOverList()) {
-            if (index <= mayBeApplied && index > state.runtime().skippedIndex() && !rewind.isWithout(index)) {
+            if (index <= mayBeApplied && index > applier.view().skippedIndex() && !rewind.isWithout(index)) {
                 applier.listener().undid(index, index <= applied);
             }
         }

@@ -87,7 +87,7 @@ final class SnapshotTaker {
         this.applier = applier;
         this.alarm = new SnapshotAlarm(settings.config().slowApply());
         this.transfers = new SnapshotTransfers(
-                settings, services, node::nanoTime, applier.state()::logBytes, new SnapshotTransfers.Report() {
+                settings, services, node::nanoTime, () -> applier.view().logBytes(), new SnapshotTransfers.Report() {
                     @Override
                     public void ended(String peer, boolean there) {
                         node.loop().post(core -> core.reportSnapshot(peer, there));
@@ -112,7 +112,7 @@ final class SnapshotTaker {
         if (!ofOwn.isEmpty()) {
             return ofOwn;
         }
-        List<Alarm> ofTransfers = transfers.alarms(applier.state().index());
+        List<Alarm> ofTransfers = transfers.alarms(applier.view().index());
         return ofTransfers.isEmpty() ? applier.alarms() : ofTransfers;
     }
 
@@ -130,15 +130,15 @@ final class SnapshotTaker {
 
     /** Notes the snapshot that the state began with, at the start or because a leader sent it. Apply thread. */
     void beginsWith(SnapshotMetadata snapshot) {
-        last = new Last(snapshot, applier.state().logBytes());
+        last = new Last(snapshot, applier.view().logBytes());
     }
 
     /** Takes a snapshot if it is due. After each batch. */
     void consider() {
         RaftConfig config = settings.config();
         Last before = last;
-        long bytes = applier.state().logBytes() - before.logBytes;
-        long entries = applier.state().index() - before.snapshot.getIndex();
+        long bytes = applier.view().logBytes() - before.logBytes;
+        long entries = applier.view().index() - before.snapshot.getIndex();
         boolean due = bytes > Math.max(config.snapshotLogBytes(), before.snapshot.getSizeBytes())
                 || (config.snapshotEntries() > 0 && entries >= config.snapshotEntries());
         if (due && applier.mayCapture() && !isBehindTheMark()) {
@@ -151,7 +151,7 @@ final class SnapshotTaker {
      * node began with an older one.
      */
     private boolean isBehindTheMark() {
-        return applier.state().index()
+        return applier.view().index()
                 < services.log().snapshotMark(settings.groupId()).getIndex();
     }
 
@@ -166,8 +166,8 @@ final class SnapshotTaker {
     /** Once a tick: takes a snapshot if a follower needs a newer one, or an entry was passed over. */
     void tick(RawNode core) {
         long latest = last.snapshot.getIndex();
-        boolean isWanted = core.wantsSnapshot() && applier.state().index() > latest;
-        if (isWanted || (applier.state().hasSkippedAfter(latest) && !isBehindTheMark())) {
+        boolean isWanted = core.wantsSnapshot() && applier.view().index() > latest;
+        if (isWanted || (applier.view().skippedIndex() > latest && !isBehindTheMark())) {
             start(settings.config().electionTimeout());
         } else if (keepsOthersFiles() && applier.mayCapture() && !isBehindTheMark()) {
             start(settings.config().snapshotPause());
@@ -209,7 +209,7 @@ final class SnapshotTaker {
             Last newest = last;
             boolean isThere = newest.snapshot.getSizeBytes() > 0
                     && !newest.snapshot.getSnapshotId().equals(unreadable)
-                    && newest.snapshot.getIndex() == applier.state().index()
+                    && newest.snapshot.getIndex() == applier.view().index()
                     && newest.snapshot.getIndex() >= index;
             if (isThere) { // the log before it may not have been deleted yet
                 return tidy(newest).thenReturn(meta(newest.snapshot)).onErrorResume(failed -> {
@@ -227,8 +227,7 @@ final class SnapshotTaker {
             }
             return (others == null ? mine : others)
                     .told
-                    .asMono() // it may have been captured before the caller's write, or while entries were applied
-                    // again
+                    .asMono() // it may have been captured before the caller's write
                     .flatMap(taken -> taken.index() >= index ? Mono.just(taken) : take(index));
         });
     }
@@ -265,15 +264,11 @@ final class SnapshotTaker {
                         failure -> mine.told.tryEmitError(failed(failure))));
     }
 
-    /** Empty if there is no state to capture: the applier has halted, or a snapshot replaces the state. */
+    /** Empty if there is no state to capture: the applier has halted or applies entries again, or a snapshot replaces the state. */
     private Mono<ReplicatedState.Captured> capture() {
         return Mono.create(sink -> applier.betweenBatches(() -> {
-            if (!applier.mayCapture()) {
-                sink.success();
-                return;
-            }
             try {
-                sink.success(applier.state().capture(settings.groupId()));
+                sink.success(applier.capture());
             } catch (Throwable failed) { // the application failed, and the state is as it was
                 sink.error(failed);
                 if (failed instanceof LinkageError) {

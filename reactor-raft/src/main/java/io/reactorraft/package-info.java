@@ -64,6 +64,8 @@
  *   Applier                applies committed entries in order, and answers reads
  *   EntryApplication       applies one entry
  *   ApplierStage           what it does just now; ApplierStages checks each step
+ *   AppliedView            what other threads know of the state
+ *   Program                the state machines that this member was built with
  *   ApplyListener          is told what it has done
  *   ApplierJob             entries that it was given
  *   ApplierHalt            where the applier halted, and why

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * What the runtime itself keeps by applying entries: the time of the log, settings, sessions, and which entries are passed over. It is
  * a function of the log and so equal on all replicas. {@link #capture} and {@link #restore} take it through snapshots.
  *
- * <p><b>Threads.</b> Apply thread only, but for {@link #settings}, {@link #timeMillis}, {@link #rulesVersion}, {@link
- * #skippedIndex}, {@link #parts} and {@link #takesCommands}.
+ * <p><b>Threads.</b> Apply thread only.
  */
 public final class RuntimeState {
     /** The version of the rules with which a group begins. Part of the format: never change it. */
@@ -43,13 +42,13 @@ public final class RuntimeState {
     private static final Duration SESSIONS_FULL = Duration.ofSeconds(1);
 
     private final SessionTable sessions = new SessionTable();
-    private volatile SharedSettings settings = SharedSettings.AT_FIRST;
-    private volatile long timeMillis;
-    private volatile int rulesVersion = FIRST_RULES;
-    private volatile long skippedIndex;
+    private SharedSettings settings = SharedSettings.AT_FIRST;
+    private long timeMillis;
+    private int rulesVersion = FIRST_RULES;
+    private long skippedIndex;
     private final TreeSet<Long> passedOver = new TreeSet<>();
-    private volatile boolean takesCommands;
-    private volatile SortedMap<String, Integer> parts = Collections.emptySortedMap();
+    private boolean takesCommands;
+    private SortedMap<String, Integer> parts = Collections.emptySortedMap();
     private long rejectedUntil;
     private long rejectedTerm;
 
@@ -57,26 +56,25 @@ public final class RuntimeState {
         return sessions;
     }
 
-    /** The settings in force. Any thread. */
+    /** The settings in force. */
     public SharedSettings settings() {
         return settings;
     }
 
-    /** The version of the rules in force; it never falls. Any thread. */
+    /** The version of the rules in force; it never falls. */
     public int rulesVersion() {
         return rulesVersion;
     }
 
     /**
      * The time of the log, in milliseconds since 1970: the latest time of the entries applied so far. It stands still
-     * while a new leader's clock is behind, and only a {@code TIME} entry sets it back. Any thread.
+     * while a new leader's clock is behind, and only a {@code TIME} entry sets it back.
      */
     public long timeMillis() {
         return timeMillis;
     }
 
     /** Takes in the time and the version of an entry that is about to be applied. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
     public void entered(Payload entry) {
         boolean isSetBack =
                 entry.getKind() == Payload.Kind.TIME && timeMillis - entry.getTimeMillis() > MOST_AHEAD_MILLIS;
@@ -131,7 +129,6 @@ public final class RuntimeState {
 
     /**
      * The parts that the group has beside the application's state, each with the version of its rules in force, or {@link #FOUNDED_WITH}.
-     * Any thread.
      */
     public SortedMap<String, Integer> parts() {
         return parts;
@@ -149,14 +146,14 @@ public final class RuntimeState {
         }
     }
 
-    /** The latest entry that was passed over; 0: none. Any thread. */
+    /** The latest entry that was passed over; 0: none. */
     public long skippedIndex() {
         return skippedIndex;
     }
 
     /**
      * Whether all members had a state machine before the first command came. Groups that were founded up to commit
-     * {@code df2b4c16} take commands, too, and do not say so. Any thread.
+     * {@code df2b4c16} take commands, too, and do not say so.
      */
     public boolean takesCommands() {
         return takesCommands;

@@ -177,6 +177,34 @@ class SkipCheckTest {
         assertThat(cluster.applied("n1")).containsExactly("before");
     }
 
+    @Test
+    void aMemberThatAppliesEntriesAgainDoesNotGoBackToEarlierMembers() {
+        Told.of(cluster.node("n1").propose("first")).after(cluster).value();
+        Told.of(cluster.node("n1").membership().add(Member.learner("n4", "host4:7000")));
+        cluster.join("n4", "host1:7000");
+        cluster.pass(ELECTIONS);
+        long index = haltAt(HALF);
+        String slow = ClusterSteps.others(cluster, haltedLeader()).get(0);
+        cluster.log(slow).rangeTime(Duration.ofMinutes(1));
+        assertSkipped(skip(haltedLeader(), index));
+        for (int i = 0; i < 1_000 && !cluster.applied(slow).isEmpty(); i++) {
+            cluster.pass(SECOND);
+        }
+        assertThat(cluster.applied(slow)).as("it is back at its first state").isEmpty();
+
+        cluster.network.isolate(slow);
+        cluster.snapshots(slow).stickWhileLoading();
+        String leader = cluster.leader();
+        for (int i = 0; i < 3; i++) {
+            Told.of(cluster.node(leader).propose("w" + i)).after(cluster).value();
+            Told.of(cluster.node(leader).snapshot()).after(cluster).value();
+        }
+        cluster.network.heal();
+        cluster.pass(ELECTIONS);
+        assertThat(cluster.node(slow).status().firstIndex()).as("a leader's snapshot has come").isGreaterThan(index);
+        assertThat(cluster.node(slow).membership().members()).extracting(Member::id).contains("n4");
+    }
+
     private String haltedLeader() {
         return ALL.stream()
                 .flatMap(id ->
