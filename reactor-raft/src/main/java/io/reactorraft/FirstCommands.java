@@ -41,7 +41,9 @@ final class FirstCommands {
         }
         TreeSet<String> without = new TreeSet<>();
         for (String id : members.roster().members().keySet()) {
-            if (id.equals(node.settings().id()) ? applied.get().program().isElectionOnly() : mayLackOne(known.get(id))) {
+            if (id.equals(node.settings().id())
+                    ? applied.get().program().isElectionOnly()
+                    : mayLackOne(known.get(id))) {
                 without.add(id);
             }
         }

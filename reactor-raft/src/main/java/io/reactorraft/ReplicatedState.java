@@ -239,7 +239,9 @@ final class ReplicatedState {
                     requireKnown(RuntimeState.rulesOf(group));
                     group.getPartsList().forEach(part -> machines.part(part.getName(), part.getVersion()));
                     SnapshotContent own = SnapshotContent.ofApplication(content, group);
-                    return application.restore(snapshot, own).then(own.wasRead())
+                    return application
+                            .restore(snapshot, own)
+                            .then(own.wasRead())
                             .flatMap(end -> restoreParts(snapshot, content, applyThread)
                                     .then(Mono.<Void>fromCallable(() -> {
                                         restored(snapshot, end);

@@ -78,9 +78,13 @@ final class Restoration {
     }
 
     private Mono<Void> load(SnapshotMetadata snapshot) {
-        warnOfLater("the state machine", snapshot.getGroup().getStateVersion(), state.machines().program().knownRules());
+        warnOfLater(
+                "the state machine",
+                snapshot.getGroup().getStateVersion(),
+                state.machines().program().knownRules());
         state.machines()
-                .program().parts()
+                .program()
+                .parts()
                 .forEach(known -> snapshot.getGroup().getPartsList().stream()
                         .filter(part -> part.getName().equals(known.getName()))
                         .forEach(part ->

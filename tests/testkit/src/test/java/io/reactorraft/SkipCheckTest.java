@@ -201,8 +201,12 @@ class SkipCheckTest {
         }
         cluster.network.heal();
         cluster.pass(ELECTIONS);
-        assertThat(cluster.node(slow).status().firstIndex()).as("a leader's snapshot has come").isGreaterThan(index);
-        assertThat(cluster.node(slow).membership().members()).extracting(Member::id).contains("n4");
+        assertThat(cluster.node(slow).status().firstIndex())
+                .as("a leader's snapshot has come")
+                .isGreaterThan(index);
+        assertThat(cluster.node(slow).membership().members())
+                .extracting(Member::id)
+                .contains("n4");
     }
 
     private String haltedLeader() {

@@ -63,17 +63,14 @@ class StateMachineUseTest {
     void nodesThatOnlyElectALeaderHaveNoStateToMix() {
         ElectionOnly nothing = new ElectionOnly();
         Machines.of(nothing).take("a", "a/n1");
-        assertThatCode(() -> Machines.of(nothing).take("a", "a/n2"))
-                .doesNotThrowAnyException();
+        assertThatCode(() -> Machines.of(nothing).take("a", "a/n2")).doesNotThrowAnyException();
     }
 
     /** One that only hands commands on, for instance. */
     @Test
     void itMayServeSeveralGroups() {
         Machines.of(machine).take("a", "a/n1");
-        assertThatCode(() -> Machines.of(machine).take("b", "b/n1"))
-                .doesNotThrowAnyException();
-        assertThatThrownBy(() -> Machines.of(machine).take("b", "b/n2"))
-                .hasMessageContaining("serves b/n1");
+        assertThatCode(() -> Machines.of(machine).take("b", "b/n1")).doesNotThrowAnyException();
+        assertThatThrownBy(() -> Machines.of(machine).take("b", "b/n2")).hasMessageContaining("serves b/n1");
     }
 }
