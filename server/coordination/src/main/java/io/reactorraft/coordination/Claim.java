@@ -48,11 +48,6 @@ final class Claim {
         this.thread = thread;
     }
 
-    /** A claim of the calling thread or of a subscription, which waits without a limit or not at all. */
-    Claim(Kind kind, String name, boolean ifFree, boolean byThread) {
-        this(kind, name, ifFree ? Patience.NONE : Patience.UNLIMITED, byThread ? Thread.currentThread() : null);
-    }
-
     Kind kind() {
         return kind;
     }
