@@ -103,7 +103,7 @@ public final class Tokens {
         if (shown.length() < SHORTEST_GOOD_TOKEN) {
             weakLines.add(number);
         }
-        Caller caller = new Caller(name == null ? EnumNames.of(role) + " of line " + number : name, role);
+        Caller caller = name == null ? Caller.unnamed(role, number, hash) : new Caller(name, role);
         entries.add(new Entry(hash, caller));
         if (!hashed
                 && !written.equals(

@@ -1,5 +1,6 @@
 package io.reactorraft.server.access;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -34,7 +35,7 @@ class TokensTest {
             Tokens tokens = read(saved);
 
             assertThat(tokens.ofToken("first-token-of-this-file")).isEqualTo(new Caller("Grafana", Role.READ));
-            assertThat(tokens.ofToken("short")).isEqualTo(new Caller("write of line 7", Role.WRITE));
+            assertThat(tokens.ofToken("short")).extracting(Caller::name, Caller::role).containsExactly("write of line 7", Role.WRITE);
             assertThat(tokens.ofCertificate("alice")).isEqualTo(new Caller("Alice in the cellar", Role.ADMIN));
             assertThat(tokens.ofCertificate("Bob Miller")).isEqualTo(new Caller("Bob Miller", Role.READ));
             assertThat(tokens.weakLines()).containsExactly(7);
@@ -71,6 +72,15 @@ class TokensTest {
         Caller caller = read(line).ofToken("s3cret");
 
         assertThat(caller).extracting(Caller::name, Caller::role).containsExactly("Ann", Role.WRITE);
+    }
+
+    @Test
+    void aTokenWithoutANameStaysTheSameCallerWhenItsLineMoves() throws IOException {
+        long id = requireNonNull(read("s3cret write").ofToken("s3cret")).id();
+        Tokens moved = read("other write\ns3cret write");
+
+        assertThat(moved.ofToken("s3cret")).extracting(Caller::id).isEqualTo(id);
+        assertThat(moved.ofToken("other")).extracting(Caller::id).isNotEqualTo(id);
     }
 
     @Test
