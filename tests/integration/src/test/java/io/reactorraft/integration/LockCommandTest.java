@@ -207,8 +207,7 @@ class LockCommandTest {
 
     @Test
     void aLossJustBeforeTheEndOfTheCommandIsTold() throws IOException {
-        try (ServerProcess ran = run(lock("late", "sh", "-c", WORKER + "late"))) {
-            worker("late");
+        try (ServerProcess ran = started("late")) {
             endSessionOf("late");
             Files.delete(directory.resolve("late"));
             assertThat(ran.awaitExit(SOON)).as(ran.everything()).isEqualTo(6);
@@ -269,19 +268,20 @@ class LockCommandTest {
         List<String> piped = lock("kept", "sh", "-c", AS_LONG_AS_THE_PARENT);
         piped.add(piped.indexOf("--"), "--token-file=/dev/stdin"); // a pipe can be read once
         try (ServerProcess kept = run("bash", "-c", "exec " + quoted(piped) + " < <(echo token)");
-                ServerProcess paused = run(lock("paused", "sh", "-c", WORKER + "paused"));
-                ServerProcess killed = holder("killed");
+                ServerProcess paused = started("paused");
+                ServerProcess killed = started("killed");
                 ServerProcess next = run(lock("killed", "echo", "mine"))) {
             kept.awaitOut("up"::equals, SOON);
-            worker("paused");
             paused.signal("STOP");
             Files.delete(directory.resolve("paused"));
             String leader = cluster.awaitLeader(SOON);
             cluster.node(leader).kill();
+            ProcessHandle left = worker("killed");
             killed.kill();
             long begun = System.nanoTime();
             assertThat(next.awaitExit(SOON)).as(next.everything()).isZero();
             assertThat(next.outLines()).containsExactly("mine");
+            await(() -> !works(left));
             assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofSeconds(14));
             assertThat(kept.alive()).as(kept.everything()).isTrue();
             cluster.restart(leader);
@@ -368,6 +368,13 @@ class LockCommandTest {
         } catch (InterruptedException interrupted) {
             throw new AssertionError(interrupted);
         }
+    }
+
+    /** Has the lock for a {@link #WORKER} with the file of the same name. */
+    private static ServerProcess started(String lock) throws IOException {
+        ServerProcess holder = run(lock(lock, "sh", "-c", WORKER + lock));
+        worker(lock);
+        return holder;
     }
 
     /** Has the lock as long as it runs. */

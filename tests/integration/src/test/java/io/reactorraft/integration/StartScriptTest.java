@@ -106,7 +106,7 @@ class StartScriptTest {
     @Test
     void aWarningOfJavaIsNoPartOfTheResult() throws IOException {
         install("programs");
-        String warns = "JAVA_OPTS=-XX:+UseSerialGC -Xmx64m -XX:NewSize=32m -XX:MaxNewSize=16m";
+        String warns = "JAVA_OPTS=-XX:+UseSerialGC -Xms64m -Xmx64m -Xmn128m";
         try (ServerProcess ran = run(List.of(warns), "--version")) {
             assertThat(ran.awaitExit(SOON)).as(ran.everything()).isZero();
             assertThat(ran.outLines()).singleElement().asString().startsWith("raft-server ");

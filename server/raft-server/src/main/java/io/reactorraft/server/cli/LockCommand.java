@@ -1,6 +1,7 @@
 package io.reactorraft.server.cli;
 
 import io.reactorraft.server.SettingText;
+import io.reactorraft.server.api.LockNames;
 import io.reactorraft.server.job.CannotRunException;
 import io.reactorraft.server.job.Job;
 import io.reactorraft.server.job.Signal;
@@ -83,12 +84,7 @@ final class LockCommand extends ClientCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        for (String segment : name.split("/", -1)) {
-            if (segment.equals(".") || segment.equals("..")) { // members of earlier versions accept these
-                throw wrongUsage("the name of a lock must not have the segment '" + segment
-                        + "': curl and proxies rewrite such paths, and would name another lock");
-            }
-        }
+        accepted(() -> LockNames.check(name)); // members of earlier versions accept any name
         try (LockClaim claim = new LockClaim(client, name, this::tell)) {
             Job.Starter starter = Job.prepare();
             SignalInbox signals = new SignalInbox();
@@ -109,14 +105,12 @@ final class LockCommand extends ClientCommand {
     }
 
     private int run(Job.Starter starter, LockClaim.Grant grant, SignalInbox signals) throws InterruptedException {
-        Job job;
-        try {
-            job = starter.start(command, Map.of("RAFT_FENCING_TOKEN", Long.toString(grant.fence())));
+        try (Job job = starter.start(command, Map.of("RAFT_FENCING_TOKEN", Long.toString(grant.fence())))) {
+            return new GuardedJob(job, grant.session(), SettingText.shown(name), signals, this::tell)
+                    .await(least == null ? Duration.ZERO : least);
         } catch (CannotRunException failed) {
             throw new RequestFailedException(failed.exitCode(), String.valueOf(failed.getMessage()));
         }
-        return new GuardedJob(job, grant.session(), SettingText.shown(name), signals, this::tell)
-                .await(least == null ? Duration.ZERO : least);
     }
 
     private void tell(String notice) {

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>For one thread. A process runs one job in its life, and starts no other children: it adopts the job's orphans.
  */
-public final class Job {
+public final class Job implements AutoCloseable {
 
     /** Between two looks at a job that is being ended. */
     private static final Duration LOOK = Duration.ofMillis(20);
@@ -24,9 +24,11 @@ public final class Job {
 
     private final Kernel kernel;
     private final JobProcesses processes;
+    private final Sentinel sentinel;
     private final Process command;
 
-    private Job(Kernel kernel, JobProcesses processes, Process command) {
+    private Job(Kernel kernel, JobProcesses processes, Sentinel sentinel, Process command) {
+        this.sentinel = sentinel;
         this.kernel = kernel;
         this.processes = processes;
         this.command = command;
@@ -47,13 +49,16 @@ public final class Job {
         /** The command gets {@code variables} besides those of this process. */
         public Job start(List<String> words, Map<String, String> variables) throws CannotRunException {
             long self = ProcessHandle.current().pid();
-            JobProcesses processes = new JobProcesses(ProcessTable.ofSystem(), self, mark, kernel.adoptOrphans());
+            ProcessTable table = ProcessTable.ofSystem();
+            Sentinel sentinel = Sentinel.start(table, mark);
+            JobProcesses processes = new JobProcesses(table, self, mark, kernel.adoptOrphans(), sentinel::is);
             ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
             builder.environment().putAll(variables);
             builder.environment().merge(JobProcesses.MARKS, mark, (outer, own) -> outer + " " + own);
             try {
-                return new Job(kernel, processes, builder.start());
+                return new Job(kernel, processes, sentinel, builder.start());
             } catch (IOException failed) {
+                sentinel.close();
                 throw CannotRunException.of(words.get(0), System.getenv().getOrDefault("PATH", ""), failed);
             }
         }
@@ -126,6 +131,12 @@ public final class Job {
             LockSupport.parkNanos(LOOK.toNanos());
         }
         return true;
+    }
+
+    /** Until this is called, the death of this process ends the job. */
+    @Override
+    public void close() {
+        sentinel.close();
     }
 
     private JobProcesses.Look look() {

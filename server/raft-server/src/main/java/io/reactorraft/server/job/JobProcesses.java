@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -38,16 +38,20 @@ final class JobProcesses {
      *
      * @param self the id of this process
      * @param adopts whether orphans among its descendants become its children
+     * @param leavesNoOrphans knows the children of this process that start nothing
      */
-    JobProcesses(ProcessTable table, long self, String mark, boolean adopts) {
+    JobProcesses(ProcessTable table, long self, String mark, boolean adopts, LongPredicate leavesNoOrphans) {
         this.table = table;
         this.self = self;
         this.mark = mark;
         this.adopts = adopts;
         List<ProcessEntry> before = table.read();
         this.older = ids(before);
-        this.adoptsOnlyTheJob =
-                adopts && self != 1 && before.stream().noneMatch(each -> each.parent() == self && !each.zombie());
+        this.adoptsOnlyTheJob = adopts
+                && self != 1
+                && before.stream()
+                        .noneMatch(
+                                each -> each.parent() == self && !each.zombie() && !leavesNoOrphans.test(each.pid()));
     }
 
     /**
@@ -60,7 +64,7 @@ final class JobProcesses {
     record Look(List<ProcessEntry> running, List<Long> endedChildren, boolean inForeground) {}
 
     /** {@code isCommand} knows the id of the command, as long as the command runs. */
-    Look look(Predicate<Long> isCommand) {
+    Look look(LongPredicate isCommand) {
         List<ProcessEntry> all = table.read();
         Map<Long, List<ProcessEntry>> children = all.stream().collect(Collectors.groupingBy(ProcessEntry::parent));
         Deque<ProcessEntry> open = all.stream()

@@ -35,7 +35,9 @@ class TokensTest {
             Tokens tokens = read(saved);
 
             assertThat(tokens.ofToken("first-token-of-this-file")).isEqualTo(new Caller("Grafana", Role.READ));
-            assertThat(tokens.ofToken("short")).extracting(Caller::name, Caller::role).containsExactly("write of line 7", Role.WRITE);
+            assertThat(tokens.ofToken("short"))
+                    .extracting(Caller::name, Caller::role)
+                    .containsExactly("write of line 7", Role.WRITE);
             assertThat(tokens.ofCertificate("alice")).isEqualTo(new Caller("Alice in the cellar", Role.ADMIN));
             assertThat(tokens.ofCertificate("Bob Miller")).isEqualTo(new Caller("Bob Miller", Role.READ));
             assertThat(tokens.weakLines()).containsExactly(7);

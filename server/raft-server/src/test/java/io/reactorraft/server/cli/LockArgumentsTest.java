@@ -34,10 +34,10 @@ class LockArgumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"./reports/daily", "reports/../daily"})
-    void aNameThatCurlWouldRewriteIsRefused(String name) {
+    @ValueSource(strings = {"./reports/daily", "reports/../daily", "reports//daily"})
+    void aNameThatClientsWouldRewriteIsRefused(String name) {
         Ran ran = Ran.run(Map.of(), "lock", name, "--endpoints", ",", "true");
         assertThat(ran.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(ran.err()).contains("segment");
+        assertThat(ran.err()).contains("rewrite such paths");
     }
 }

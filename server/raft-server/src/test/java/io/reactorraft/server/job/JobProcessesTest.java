@@ -83,7 +83,7 @@ class JobProcessesTest {
 
     private JobProcesses job(long self, boolean adopts) {
         table.add(self, 0);
-        return new JobProcesses(table, self, "ours", adopts);
+        return new JobProcesses(table, self, "ours", adopts, pid -> false);
     }
 
     private static List<Long> running(JobProcesses job) {
