@@ -96,7 +96,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Chronicle maps memory through JDK internals; see wal/src/main/java/io/reactorraft/wal/JvmFlags.java. -->
+    <!-- Chronicle maps memory through JDK internals; see wal/src/main/java/io/reactorraft/wal/internal/jvm/JvmFlags.java. -->
     <chronicle.jvm.flags>--add-opens java.base/java.lang.reflect=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Dchronicle.disk.monitor.disable=true</chronicle.jvm.flags>
     <surefire.jvm.flags/>
     <!-- Most tests end before the optimizing compiler pays off. A module whose tests compute or measure sets this empty. -->

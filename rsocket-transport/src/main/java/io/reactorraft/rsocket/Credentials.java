@@ -1,5 +1,7 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.tls.PemFile;
+import io.reactorraft.rsocket.internal.tls.PrivateKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -3,6 +3,14 @@ package io.reactorraft.rsocket;
 import io.netty.channel.ConnectTimeoutException;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.FrameGuard;
+import io.reactorraft.rsocket.internal.frames.KeepAlive;
+import io.reactorraft.rsocket.internal.frames.LateErrors;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
+import io.reactorraft.rsocket.internal.network.HostPort;
+import io.reactorraft.rsocket.internal.network.Loops;
 import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;
 import io.rsocket.transport.ClientTransport;
@@ -55,11 +63,11 @@ final class Dialler {
      * @param addressee the id of the member that is meant; empty: whoever answers
      * @param groupId the group that it is for; null: all
      */
-    Mono<Session> dial(String address, String addressee, Purpose purpose, @Nullable String groupId) {
+    Mono<WelcomedConnection> dial(String address, String addressee, Purpose purpose, @Nullable String groupId) {
         return Linkage.defer(() -> {
             HostPort target = HostPort.parse(address);
             TcpClient client = loops.clientFor(purpose).host(target.host()).port(target.port());
-            Mono<Session> plain = connected(client.connect(), address, purpose)
+            Mono<WelcomedConnection> plain = connected(client.connect(), address, purpose)
                     .flatMap(connection -> introduced(connection, address, addressee, purpose, groupId));
             Tls guard = tls;
             if (guard == null) {
@@ -84,7 +92,7 @@ final class Dialler {
                         new FrameConnection(established, FrameGuard.ofDialled(), mine -> keepAlive(mine, purpose)));
     }
 
-    private Mono<Session> introduced(
+    private Mono<WelcomedConnection> introduced(
             FrameConnection connection, String address, String addressee, Purpose purpose, @Nullable String groupId) {
         Hello hello = handshake.hello(addressee, groupId, null);
         return RSocketConnector.create()
@@ -98,7 +106,7 @@ final class Dialler {
                             checkCertificate(
                                     connection, reply.getHello().getSelf().getId(), address);
                             // A refusal counts only from whom we know.
-                            return new Session(
+                            return new WelcomedConnection(
                                     connection, socket, handshake.accept(reply, hello, address, false), address);
                         })
                         .flatMap(session -> handshake.isToBeGreetedAgain(session.welcome())
@@ -116,7 +124,8 @@ final class Dialler {
      *
      * @param stands whether the connection has served a group, and so may wait for a verdict
      */
-    Mono<Handshake.Welcome> greet(Session session, String addressee, @Nullable String groupId, boolean stands) {
+    Mono<Handshake.Welcome> greet(
+            WelcomedConnection session, String addressee, @Nullable String groupId, boolean stands) {
         return Mono.defer(() -> {
             Hello hello = handshake.hello(addressee, groupId, session.remote());
             return askForVerdict(session.socket(), hello)
@@ -135,14 +144,14 @@ final class Dialler {
     private void checkCertificate(FrameConnection connection, String id, String address) {
         if (tls != null && !tls.proves(connection, id, List.of(address))) {
             throw new IllegalStateException(
-                    "its certificate names neither '" + id + "' nor this host, but " + connection.certificateNames());
+                    "its certificate names neither '" + id + "' nor this host, but " + Tls.namesOf(connection));
         }
     }
 
     /** @param again a new introduction; null: that of the SETUP frame counts */
     private static Mono<HelloReply> askForVerdict(RSocket socket, @Nullable Hello again) {
         ByteBuffer body = again == null ? ByteBuffer.allocate(0) : ByteBuffer.wrap(again.toByteArray());
-        return socket.requestResponse(Route.HELLO.payload(body))
+        return socket.requestResponse(RequestRoute.HELLO.payload(body))
                 .flatMap(payload -> Mono.fromCallable(() -> HelloReply.parseFrom(payload.getData())))
                 .switchIfEmpty(Mono.error(
                         () -> new IllegalStateException("the peer answered the handshake without a verdict")))

@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.network.Backoff;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 

@@ -6,6 +6,7 @@ import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.HashMap;
 import java.util.Map;

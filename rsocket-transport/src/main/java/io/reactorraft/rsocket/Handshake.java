@@ -10,6 +10,7 @@ import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberOrBuilder;
 import io.reactorraft.proto.Standing;
+import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.spi.Transport.Identity;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.Collection;
@@ -248,7 +249,7 @@ final class Handshake {
     }
 
     /** What stands between our groups and the other side by now. */
-    Map<String, Objection> judgeAgain(Session session) {
+    Map<String, Objection> judgeAgain(WelcomedConnection session) {
         Map<String, Objection> now = new TreeMap<>();
         for (String groupId : groups.joined()) {
             Objection before = session.objections().get(groupId);
@@ -310,14 +311,6 @@ final class Handshake {
         return called.isEmpty() || called.equals(answers)
                 ? null
                 : new Refusal(Verdict.NOT_ADDRESSEE, "'" + called + "' was called, '" + answers + "' answers");
-    }
-
-    /** Whether a keepalive is neither a burden nor useless: every 100 ms to 1 min, dead after 2 to 100 such times. */
-    static boolean acceptable(long intervalMillis, long timeoutMillis) {
-        return intervalMillis >= 100
-                && intervalMillis <= 60_000
-                && timeoutMillis >= 2 * intervalMillis
-                && timeoutMillis <= 100 * intervalMillis;
     }
 
     /**

@@ -11,6 +11,13 @@ import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.ProbeReply;
 import io.reactorraft.proto.SnapshotOpening;
 import io.reactorraft.proto.SnapshotProgress;
+import io.reactorraft.rsocket.internal.frames.Batch;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.HostilePeerException;
+import io.reactorraft.rsocket.internal.frames.Lane;
+import io.reactorraft.rsocket.internal.frames.LateErrors;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.Transport.Receiver;
 import io.reactorraft.spi.Transport.Refusal;
 import io.rsocket.ConnectionSetupPayload;
@@ -148,7 +155,7 @@ final class Inbound implements SocketAcceptor, RSocket {
 
     private String uncertified(String id) {
         return "the id '" + id + "' and a certificate that names neither it nor its host, but "
-                + connection.certificateNames();
+                + Tls.namesOf(connection);
     }
 
     private <T> Mono<T> reject(String what) {
@@ -167,11 +174,11 @@ final class Inbound implements SocketAcceptor, RSocket {
     @Override
     public Mono<Payload> requestResponse(Payload payload) {
         Caller known = caller;
-        Route route = Route.of(payload);
+        RequestRoute route = RequestRoute.of(payload);
         if (known == null || route == null) {
             return hostile("a request without a route");
         }
-        if (route.kind() == Route.Kind.HELLO) {
+        if (route.kind() == RequestRoute.Kind.HELLO) {
             return payload.sliceData().isReadable() ? greetedAgain(known, payload) : verdict(known);
         }
         if (!welcome) {
@@ -325,7 +332,7 @@ final class Inbound implements SocketAcceptor, RSocket {
         }
     }
 
-    private Mono<Payload> answer(Caller known, Route route, Payload payload) {
+    private Mono<Payload> answer(Caller known, RequestRoute route, Payload payload) {
         Receiver receiver = wiring.groups().find(route.groupId());
         if (receiver == null) {
             return Mono.error(new RejectedException(

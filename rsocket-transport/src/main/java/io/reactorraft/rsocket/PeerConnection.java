@@ -1,6 +1,10 @@
 package io.reactorraft.rsocket;
 
 import io.reactorraft.proto.Message;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.Lane;
+import io.reactorraft.rsocket.internal.frames.LaneQueue;
+import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.rsocket.Payload;
 import java.time.Duration;
 import java.util.Map;
@@ -13,17 +17,19 @@ import reactor.core.publisher.Flux;
  */
 final class PeerConnection {
 
-    private volatile Session session;
-    private final Outbox control;
-    private final Outbox appends;
+    private volatile WelcomedConnection session;
+    private final LaneQueue control;
+    private final LaneQueue appends;
     private final Duration closeGrace;
     private final long openedNanos = System.nanoTime();
 
-    PeerConnection(Session session, RSocketTransportConfig config) {
+    PeerConnection(WelcomedConnection session, RSocketTransportConfig config) {
         this.session = session;
         closeGrace = config.closeGrace();
-        control = new Outbox(session.connection(), Lane.CONTROL, config.maxQueuedMessages(), config.maxQueuedBytes());
-        appends = new Outbox(session.connection(), Lane.APPENDS, config.maxQueuedMessages(), config.maxQueuedBytes());
+        control =
+                new LaneQueue(session.connection(), Lane.CONTROL, config.maxQueuedMessages(), config.maxQueuedBytes());
+        appends =
+                new LaneQueue(session.connection(), Lane.APPENDS, config.maxQueuedMessages(), config.maxQueuedBytes());
     }
 
     /**
@@ -37,12 +43,12 @@ final class PeerConnection {
                 .subscribe(prompt -> prompted.run(), session.connection()::fail, session.connection()::dispose);
     }
 
-    private Flux<Payload> channel(Outbox lane) {
+    private Flux<Payload> channel(LaneQueue lane) {
         // RSocket ends a channel with this error if it closes before its first message.
         return session.socket().requestChannel(lane).onErrorComplete(CancellationException.class);
     }
 
-    Session session() {
+    WelcomedConnection session() {
         return session;
     }
 
@@ -56,7 +62,7 @@ final class PeerConnection {
         session = session.judged(now);
     }
 
-    Outbox lane(Lane lane) {
+    LaneQueue lane(Lane lane) {
         return lane == Lane.CONTROL ? control : appends;
     }
 

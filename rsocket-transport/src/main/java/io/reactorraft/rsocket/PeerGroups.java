@@ -103,7 +103,7 @@ final class PeerGroups {
     }
 
     /** A connection stands, and this is in the way of single groups; {@code isNew}: it was not there before. */
-    void connected(Session session, boolean isNew) {
+    void connected(WelcomedConnection session, boolean isNew) {
         Map<String, Objection> before = objections;
         judged(session.objections(), session.address());
         if (isNew) {

@@ -3,6 +3,13 @@ package io.reactorraft.rsocket;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
+import io.reactorraft.rsocket.internal.frames.Batch;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.Lane;
+import io.reactorraft.rsocket.internal.frames.LateErrors;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.network.Addresses;
+import io.reactorraft.rsocket.internal.network.Backoff;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Transport.Refusal;
@@ -81,7 +88,7 @@ final class PeerLink {
 
     /** The connection that stands; null: none does. */
     @Nullable
-    Session session() {
+    WelcomedConnection session() {
         PeerConnection standing = way;
         return standing == null ? null : standing.session();
     }
@@ -105,13 +112,13 @@ final class PeerLink {
     /** Where the peer is reached, else where it should be; null where nobody said. */
     @Nullable
     String address() {
-        Session standing = session();
+        WelcomedConnection standing = session();
         return standing != null ? standing.address() : addresses.current();
     }
 
     /** Asks the peer where it stands, now. */
     void ask() {
-        Session standing = session();
+        WelcomedConnection standing = session();
         if (standing != null) {
             prober.ask(standing).subscribe(null, lost -> {}); // the next connection is asked at once
         }
@@ -180,7 +187,7 @@ final class PeerLink {
 
     /** Tells the group, which has only now named the peer, what the others know already. */
     void introduceTo(String groupId) {
-        Session standing = session();
+        WelcomedConnection standing = session();
         boolean isOpen = standing != null && groups.objectionTo(groupId) == null;
         wiring.groups().record(Metric.PEER_UP, groupId, peerId, isOpen ? 1 : 0);
         if (standing != null && isOpen) {
@@ -197,7 +204,7 @@ final class PeerLink {
         if (standing == null || wiring.groups().find(groupId) == null) {
             return false;
         }
-        Session session = standing.session();
+        WelcomedConnection session = standing.session();
         Refusal refusal = wiring.handshake().refusalOf(groupId, session.remote());
         Objection before = groups.objectionTo(groupId);
         boolean isRefused = refusal != null && !refusal.isNotYet();
@@ -298,7 +305,7 @@ final class PeerLink {
                         LateErrors.ignored(Context.empty())); // it may fail as it is cancelled
     }
 
-    private void answered(Session established, Purpose purpose, long ticketOfIt) {
+    private void answered(WelcomedConnection established, Purpose purpose, long ticketOfIt) {
         if (ticketOfIt != ticket) {
             established.connection().dispose();
             return;
@@ -324,7 +331,7 @@ final class PeerLink {
         }
     }
 
-    private void connected(Session established) {
+    private void connected(WelcomedConnection established) {
         awake = false;
         PeerConnection opened = new PeerConnection(established, wiring.config());
         opened.open(() -> wiring.loops().execute(greetings::greetAnew));

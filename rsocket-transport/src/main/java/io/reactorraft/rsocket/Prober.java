@@ -1,6 +1,9 @@
 package io.reactorraft.rsocket;
 
 import io.reactorraft.proto.ProbeReply;
+import io.reactorraft.rsocket.internal.frames.Lane;
+import io.reactorraft.rsocket.internal.frames.LateErrors;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.Metric;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -31,17 +34,17 @@ final class Prober {
     }
 
     /** Asks at once and then in intervals, until the connection is gone; ends it where no answer comes. */
-    void watch(Session session) {
+    void watch(WelcomedConnection session) {
         session.connection().repeat(new Watch(session), wiring.config().keepAliveInterval());
     }
 
     /** Asks once. Completes on the connection's event loop; fails with the connection, or where the answer is garbled. */
-    Mono<Void> ask(Session session) {
+    Mono<Void> ask(WelcomedConnection session) {
         return Mono.defer(() -> {
                     long askedMillis = System.currentTimeMillis();
                     long askedNanos = System.nanoTime();
                     return session.socket()
-                            .requestResponse(Route.PROBE.payload(ByteBuffer.allocate(0)))
+                            .requestResponse(RequestRoute.PROBE.payload(ByteBuffer.allocate(0)))
                             .flatMap(payload -> {
                                 long tripNanos = System.nanoTime() - askedNanos;
                                 return Mono.fromCallable(() -> ProbeReply.parseFrom(payload.getData()))
@@ -70,11 +73,11 @@ final class Prober {
     /** One connection's questions, one at a time. Belongs to its event loop. */
     private final class Watch implements Runnable {
 
-        private final Session session;
+        private final WelcomedConnection session;
         private boolean owed;
         private long askedNanos;
 
-        Watch(Session session) {
+        Watch(WelcomedConnection session) {
             this.session = session;
         }
 

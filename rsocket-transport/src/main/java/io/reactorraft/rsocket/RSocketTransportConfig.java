@@ -1,5 +1,7 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.KeepAlive;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -275,7 +277,7 @@ public final class RSocketTransportConfig {
         requireTime("keepAliveInterval", keepAliveInterval());
         require(
                 keepAliveTimeout().compareTo(keepAliveInterval()) >= 0
-                        && Handshake.acceptable(
+                        && KeepAlive.acceptable(
                                 unprobedInterval().toMillis(), unprobedTimeout().toMillis()),
                 "keepAlive must ask every 200 ms to 2 min and give up after 1 to 49 such times",
                 keepAliveInterval() + " and " + keepAliveTimeout());

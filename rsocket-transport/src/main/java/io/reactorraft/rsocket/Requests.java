@@ -1,5 +1,9 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.LateErrors;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.rsocket.exceptions.RejectedException;
 import java.nio.ByteBuffer;
@@ -38,9 +42,9 @@ final class Requests {
             return notSent("the request has " + body.remaining() + " bytes, more than maxMessageBytes="
                     + wiring.config().maxMessageBytes());
         }
-        Route route = new Route(Route.Kind.REQUEST, groupId);
+        RequestRoute route = new RequestRoute(RequestRoute.Kind.REQUEST, groupId);
         PeerLink link = links.at(address);
-        Session session = link == null ? null : link.session();
+        WelcomedConnection session = link == null ? null : link.session();
         if (link == null || link.isRefused(groupId) || (session != null && !isThere(link, session, address))) {
             return occasionally(route, address, body);
         }
@@ -51,11 +55,11 @@ final class Requests {
      * Whether the connection leads to the address, as far as we know. That a peer says of itself that it is there does not
      * show that anybody reaches it there, and that may be the question.
      */
-    private static boolean isThere(PeerLink link, Session session, String address) {
+    private static boolean isThere(PeerLink link, WelcomedConnection session, String address) {
         return session.address().equals(address) || link.namedAddresses().contains(address);
     }
 
-    private Mono<ByteBuffer> occasionally(Route route, String address, ByteBuffer body) {
+    private Mono<ByteBuffer> occasionally(RequestRoute route, String address, ByteBuffer body) {
         if (occasional.incrementAndGet() > MAX_OCCASIONAL_CONNECTIONS) {
             occasional.decrementAndGet();
             return notSent("more than " + MAX_OCCASIONAL_CONNECTIONS + " connections for single requests");
@@ -72,7 +76,7 @@ final class Requests {
                 .doFinally(signal -> occasional.decrementAndGet());
     }
 
-    private Mono<ByteBuffer> ask(Session session, Route route, ByteBuffer body) {
+    private Mono<ByteBuffer> ask(WelcomedConnection session, RequestRoute route, ByteBuffer body) {
         FrameConnection connection = session.connection();
         if (connection.isDisposed()) {
             return notSent("not connected to " + session.address());
@@ -96,7 +100,7 @@ final class Requests {
                 .contextWrite(LateErrors::ignored);
     }
 
-    private RuntimeException inOneLine(Session session, Throwable error) {
+    private RuntimeException inOneLine(WelcomedConnection session, Throwable error) {
         if (error instanceof RejectedException) {
             return new NotSentException("refused by " + session.address() + ": " + error.getMessage(), error);
         }
@@ -114,7 +118,7 @@ final class Requests {
     static final class UnansweredException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        UnansweredException(Session session, String reason, Throwable cause) {
+        UnansweredException(WelcomedConnection session, String reason, Throwable cause) {
             super("a request to " + session.address() + " may or may not have been carried out: " + reason, cause);
         }
     }

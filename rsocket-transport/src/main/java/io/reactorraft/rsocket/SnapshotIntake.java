@@ -2,6 +2,9 @@ package io.reactorraft.rsocket;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.SnapshotOpening;
+import io.reactorraft.rsocket.internal.frames.Chunk;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.spi.Transport.Receiver;
 import io.rsocket.Payload;
 import io.rsocket.exceptions.ApplicationErrorException;

@@ -4,6 +4,11 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.SnapshotOpening;
 import io.reactorraft.proto.SnapshotProgress;
+import io.reactorraft.rsocket.internal.frames.Chunk;
+import io.reactorraft.rsocket.internal.frames.LateErrors;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
+import io.reactorraft.rsocket.internal.network.Backoff;
 import io.reactorraft.spi.Metric;
 import io.rsocket.Payload;
 import io.rsocket.exceptions.ApplicationErrorException;
@@ -108,10 +113,10 @@ final class SnapshotSender {
                             .contextWrite(LateErrors::ignored));
         }
 
-        private Mono<SnapshotProgress> open(Session session) {
+        private Mono<SnapshotProgress> open(WelcomedConnection session) {
             return session.socket()
                     .requestResponse(
-                            Route.SNAPSHOT.payload(opening.toByteString().asReadOnlyByteBuffer()))
+                            RequestRoute.SNAPSHOT.payload(opening.toByteString().asReadOnlyByteBuffer()))
                     .flatMap(payload -> Mono.fromCallable(() -> SnapshotProgress.parseFrom(payload.getData())))
                     .doOnNext(position -> {
                         opened = true;
@@ -131,7 +136,7 @@ final class SnapshotSender {
             }
         }
 
-        private Mono<Void> stream(Session session, long from) {
+        private Mono<Void> stream(WelcomedConnection session, long from) {
             Flux<Payload> chunks = Chunk.chunks(content, from, wiring.config().maxMessageBytes())
                     .map(chunk -> ByteBufPayload.create(chunk.encode()))
                     .doOnError(error -> contentFailed = true)

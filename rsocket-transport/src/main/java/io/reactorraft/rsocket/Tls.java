@@ -5,10 +5,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.spi.StartRefusedException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
@@ -76,7 +80,7 @@ final class Tls {
         if (config.plainTextPeers() && !connection.isSecured()) {
             return true;
         }
-        CertificateNames shown = connection.certificateNames();
+        CertificateNames shown = namesOf(connection);
         return shown != null
                 && (shown.coverId(id)
                         || addresses.stream()
@@ -88,5 +92,11 @@ final class Tls {
         handler.setHandshakeTimeoutMillis(config.handshakeTimeout().toMillis());
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_FLUSH.toMillis());
         return handler;
+    }
+
+    /** Whom the certificate of the other side belongs to; null where there is none. */
+    static @Nullable CertificateNames namesOf(FrameConnection connection) {
+        X509Certificate shown = connection.peerCertificate();
+        return shown == null ? null : CertificateNames.of(shown);
     }
 }

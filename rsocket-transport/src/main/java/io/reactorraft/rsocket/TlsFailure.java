@@ -1,55 +1,13 @@
 package io.reactorraft.rsocket;
 
-import io.netty.handler.ssl.NotSslRecordException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.reactorraft.rsocket.internal.tls.TlsReasons;
 
 /** Why a TLS handshake failed, in words for the operator of this side. */
 public final class TlsFailure {
-
-    private static final int MAX_LENGTH = 120;
-
-    /** As Java words it, or BoringSSL. */
-    private static final Pattern ALERT =
-            Pattern.compile("(?:Received fatal alert: |(?:SSLV3|TLSV1)_ALERT_|TLSV1_(?=CERTIFICATE))(\\w+)");
-
     private TlsFailure() {}
 
     /** What the other side did wrong, as far as the error tells. */
     public static String reason(Throwable error) {
-        String message = "";
-        for (Throwable each = error; each != null; each = each.getCause()) {
-            if (each instanceof NotSslRecordException) {
-                return "it does not speak TLS";
-            }
-            if (each instanceof CertificateExpiredException) {
-                return "its certificate has expired: " + each.getMessage();
-            }
-            if (each instanceof CertificateNotYetValidException) {
-                return "its certificate is not valid yet, by this machine's clock: " + each.getMessage();
-            }
-            message = each.getMessage() == null ? message : each.getMessage();
-        }
-        Matcher alert = ALERT.matcher(message);
-        if (alert.find()) {
-            String name = alert.group(1).toLowerCase(Locale.ROOT);
-            return name.matches(".*(certificate|unknown_ca).*")
-                    ? "it does not accept our certificate (" + name + ")"
-                    : "it ended the handshake (" + name + ")";
-        }
-        if (message.matches("(?s).*(valid certification path|trust anchor|[Ss]ignature check failed).*")) {
-            return "no authority that we trust has issued its certificate";
-        }
-        if (message.startsWith(
-                "Insufficient buffer remaining for AEAD")) { // what came was an alert that is not encrypted
-            return "it ended the handshake";
-        }
-        if (message.matches("Empty \\w+ certificate chain")) {
-            return "it shows no certificate";
-        }
-        return message.length() <= MAX_LENGTH ? message : message.substring(0, MAX_LENGTH);
+        return TlsReasons.reason(error);
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.network.Loops;
 import org.jspecify.annotations.Nullable;
 
 /** What the parts of a started transport share. */

@@ -18,9 +18,13 @@
  * <p>Who dials opens every stream; answers to messages travel on the other member's own connection.
  *
  * <p><b>Inside.</b> {@code RSocketTransport} holds a {@code StartedTransport} between start and close. Out: {@code PeerLinks} →
- * {@code PeerLink} (dials, again and again) → {@code PeerConnection} (two lanes) → {@code Outbox} (bounded, batches) → {@code FrameConnection}. In: {@code
+ * {@code PeerLink} (dials, again and again) → {@code PeerConnection} (two lanes) → {@code LaneQueue} (bounded, batches) → {@code FrameConnection}. In: {@code
  * Listener} → {@code FrameGuard} → {@code Inbound} (handshake, then delivery) → {@code GroupAccess} → {@code Groups}. What is connected changes
  * on one thread, the control loop; messages are sent and delivered on the event loops of their connections.
+ *
+ * <p><b>Subjects.</b> Dialling and keeping a peer: {@code Peer…}, {@code Dialler}, {@code Prober}. Who is let in: {@code Handshake},
+ * {@code Greetings}, {@code GroupAccess}. Snapshots: {@code SnapshotSender}, {@code SnapshotIntake}. They all share the {@code Wiring}, so
+ * they stay in this package. Frames, TLS files and the network lie below {@code internal}.
  *
  * <p><b>Why not the stock transport of RSocket.</b> Its outbound queue has no limit, a frame that is too long stalls it in
  * silence, and it fails where the JDK denies {@code Unsafe}.

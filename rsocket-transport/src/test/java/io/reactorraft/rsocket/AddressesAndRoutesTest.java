@@ -3,6 +3,9 @@ package io.reactorraft.rsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
+import io.reactorraft.rsocket.internal.network.HostPort;
 import io.rsocket.util.DefaultPayload;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.DisplayName;
@@ -25,21 +28,21 @@ class AddressesAndRoutesTest {
     @Test
     void aRouteArrivesAsItWasSentAndItsBodyUntouched() {
         ByteBuffer body = ByteBuffer.wrap(new byte[] {9, 1, 2, 3}, 1, 3);
-        Route route = new Route(Route.Kind.REQUEST, "gruppe-ä");
+        RequestRoute route = new RequestRoute(RequestRoute.Kind.REQUEST, "gruppe-ä");
 
         var payload = route.payload(body);
 
-        assertThat(Route.of(payload)).isEqualTo(route);
+        assertThat(RequestRoute.of(payload)).isEqualTo(route);
         assertThat(payload.getData()).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2, 3}));
         assertThat(body.remaining()).isEqualTo(3);
     }
 
     @Test
     void anUnknownRouteIsNone() {
-        assertThat(Route.of(DefaultPayload.create(new byte[1]))).isNull();
-        assertThat(Route.of(DefaultPayload.create(new byte[1], new byte[] {99})))
+        assertThat(RequestRoute.of(DefaultPayload.create(new byte[1]))).isNull();
+        assertThat(RequestRoute.of(DefaultPayload.create(new byte[1], new byte[] {99})))
                 .isNull();
-        assertThat(Route.of(DefaultPayload.create(new byte[1], new byte[2_000])))
+        assertThat(RequestRoute.of(DefaultPayload.create(new byte[1], new byte[2_000])))
                 .isNull();
     }
 

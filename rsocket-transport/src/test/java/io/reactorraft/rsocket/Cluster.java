@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.spi.Transport.Identity;
 import io.reactorraft.testkit.TransportNode;
 import java.time.Duration;

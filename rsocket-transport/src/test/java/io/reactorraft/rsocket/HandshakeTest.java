@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.HelloReply.Verdict;
+import io.reactorraft.rsocket.internal.frames.KeepAlive;
+import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.spi.Transport.Identity;
 import io.reactorraft.spi.Transport.Refusal;
 import io.reactorraft.testkit.RecordingReceiver;
@@ -165,13 +167,13 @@ class HandshakeTest {
 
     @Test
     void takesAKeepaliveThatIsNeitherABurdenNorUseless() {
-        assertThat(Handshake.acceptable(1_000, 3_000)).isTrue();
-        assertThat(Handshake.acceptable(99, 3_000)).isFalse();
-        assertThat(Handshake.acceptable(60_001, 180_000)).isFalse();
-        assertThat(Handshake.acceptable(1_000, 1_999)).isFalse();
-        assertThat(Handshake.acceptable(1_000, 100_001)).isFalse();
-        assertThat(Handshake.acceptable(-1, -1)).isFalse();
-        assertThat(Handshake.acceptable(0, 0)).isFalse();
+        assertThat(KeepAlive.acceptable(1_000, 3_000)).isTrue();
+        assertThat(KeepAlive.acceptable(99, 3_000)).isFalse();
+        assertThat(KeepAlive.acceptable(60_001, 180_000)).isFalse();
+        assertThat(KeepAlive.acceptable(1_000, 1_999)).isFalse();
+        assertThat(KeepAlive.acceptable(1_000, 100_001)).isFalse();
+        assertThat(KeepAlive.acceptable(-1, -1)).isFalse();
+        assertThat(KeepAlive.acceptable(0, 0)).isFalse();
     }
 
     private void refuses(Hello caller, Verdict verdict, String reason) {

@@ -6,6 +6,10 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import io.reactorraft.rsocket.internal.frames.Batch;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.testkit.TransportNode;
 import io.rsocket.Payload;
 import io.rsocket.frame.RequestChannelFrameCodec;
@@ -61,7 +65,7 @@ final class HostileCase {
             default -> {
                 welcome();
                 changed(channel(3, message()));
-                frame(request(5, new Route(Route.Kind.SNAPSHOT, "")));
+                frame(request(5, new RequestRoute(RequestRoute.Kind.SNAPSHOT, "")));
             }
         }
         byte[] bytes = new byte[random.nextInt(8) == 0 ? random.nextInt(out.readableBytes()) : out.readableBytes()];
@@ -71,18 +75,18 @@ final class HostileCase {
 
     private void welcome() {
         frame(setup());
-        frame(request(1, Route.HELLO));
+        frame(request(1, RequestRoute.HELLO));
     }
 
     private void outOfOrder() {
         for (int i = 0; i < 4; i++) {
             switch (random.nextInt(6)) {
                 case 0 -> frame(setup());
-                case 1 -> frame(request(2 * i + 1, Route.HELLO));
-                case 2 -> frame(request(2 * i + 1, Route.PROBE));
-                case 3 -> frame(request(2 * i + 1, new Route(Route.Kind.REQUEST, "nobody")));
+                case 1 -> frame(request(2 * i + 1, RequestRoute.HELLO));
+                case 2 -> frame(request(2 * i + 1, RequestRoute.PROBE));
+                case 3 -> frame(request(2 * i + 1, new RequestRoute(RequestRoute.Kind.REQUEST, "nobody")));
                 case 4 -> frame(channel(2 * i + 1, message()));
-                default -> frame(request(2 * i + 1, Route.SNAPSHOT));
+                default -> frame(request(2 * i + 1, RequestRoute.SNAPSHOT));
             }
         }
     }
@@ -93,7 +97,7 @@ final class HostileCase {
         return RawPeer.setupFrame(purpose.setup(hello(id)), 1_000, 3_000);
     }
 
-    private static ByteBuf request(int streamId, Route route) {
+    private static ByteBuf request(int streamId, RequestRoute route) {
         Payload payload = route.payload(ByteBuffer.allocate(0));
         return RequestResponseFrameCodec.encode(HEAP, streamId, false, payload.sliceMetadata(), payload.sliceData());
     }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.reactorraft.proto.HelloReply.Verdict;
-import io.reactorraft.rsocket.HostilePeerException.Kind;
+import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
+import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.testkit.TransportNode;
 import io.rsocket.frame.FrameHeaderCodec;
 import io.rsocket.frame.FrameType;
@@ -155,7 +158,7 @@ class HostileFloodTest {
             reader.setDaemon(true); // it ends with the connection
             reader.start();
             for (int stream = 0; stream < STREAMS; stream++) {
-                peer.request(3 + 2 * stream, new Route(Route.Kind.REQUEST, TransportNode.GROUP));
+                peer.request(3 + 2 * stream, new RequestRoute(RequestRoute.Kind.REQUEST, TransportNode.GROUP));
                 if (stream % 1_000 == 0) {
                     a.send(b, ++sent);
                 }

@@ -9,7 +9,10 @@ import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
-import io.reactorraft.rsocket.HostilePeerException.Kind;
+import io.reactorraft.rsocket.internal.frames.Batch;
+import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.testkit.TransportNode;
 import java.io.IOException;
 import java.time.Duration;
@@ -134,7 +137,7 @@ class HostilePeersTest {
     @Test
     void whoBeginsWithAnythingButASetupIsCutOff() throws IOException {
         try (RawPeer peer = new RawPeer(b.address())) {
-            peer.request(1, Route.HELLO).awaitClosed();
+            peer.request(1, RequestRoute.HELLO).awaitClosed();
         }
     }
 
@@ -161,7 +164,7 @@ class HostilePeersTest {
         expect(
                 Kind.MESSAGE,
                 peer -> peer.setup(Purpose.MESSAGES, hello("c"))
-                        .request(1, new Route(Route.Kind.REQUEST, TransportNode.GROUP)));
+                        .request(1, new RequestRoute(RequestRoute.Kind.REQUEST, TransportNode.GROUP)));
     }
 
     @Test

@@ -8,6 +8,8 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.testkit.TransportNode;
@@ -73,10 +75,10 @@ class LoadTest {
                 asker.setup(Purpose.REQUESTS.setup(own.hello("b", null, null)), 60_000, 600_000)
                         .askForVerdict();
                 for (int i = 0; i < answers; i++) {
-                    asker.request(3 + 2 * i, new Route(Route.Kind.REQUEST, TransportNode.GROUP));
+                    asker.request(3 + 2 * i, new RequestRoute(RequestRoute.Kind.REQUEST, TransportNode.GROUP));
                 }
                 int probe = 3 + 2 * answers;
-                asker.request(probe, Route.PROBE);
+                asker.request(probe, RequestRoute.PROBE);
 
                 long before = 0;
                 ByteBuf frame = asker.read();

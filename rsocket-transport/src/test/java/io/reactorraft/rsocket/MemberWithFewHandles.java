@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import reactor.core.publisher.Mono;
 
-/** A process of {@link FileHandlesTest}: does what each line of its input says, and tells the result. */
-final class MemberWithFewHandles {
+/** A process of {@code FileHandlesTest}: does what each line of its input says, and tells the result. */
+public final class MemberWithFewHandles {
 
     private static final int FILES = 20;
 

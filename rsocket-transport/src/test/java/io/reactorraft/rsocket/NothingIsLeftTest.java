@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.testkit.TransportNode;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -20,7 +21,7 @@ import reactor.core.publisher.Mono;
 
 /** A closed transport leaves no thread, no port and no buffer behind. */
 @DisplayName("Of a closed transport nothing is left")
-class NothingIsLeftTest {
+public class NothingIsLeftTest {
 
     private static final Duration SOON = Cluster.SOON;
 
@@ -140,7 +141,7 @@ class NothingIsLeftTest {
         inert.close().block(SOON);
     }
 
-    static void awaitNoThreadOfOurs() {
+    public static void awaitNoThreadOfOurs() {
         long deadline = System.nanoTime() + SOON.toNanos();
         while (!threadsOfOurs().isEmpty() && System.nanoTime() < deadline) {
             LockSupport.parkNanos(Duration.ofMillis(5).toNanos());

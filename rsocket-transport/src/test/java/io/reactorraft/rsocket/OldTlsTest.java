@@ -2,7 +2,8 @@ package io.reactorraft.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.rsocket.HostilePeerException.Kind;
+import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
+import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.testkit.TransportNode;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.reactorraft.rsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Hello;
+import io.reactorraft.rsocket.internal.network.Loops;
 import io.reactorraft.testkit.TransportNode;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
@@ -42,7 +43,7 @@ class ProberTest {
         for (int i = 0; i < 100; i++) {
             bulk();
         }
-        prober().watch(new Session(
+        prober().watch(new WelcomedConnection(
                 pair.near(),
                 new Asker(),
                 new Handshake.Welcome(Hello.getDefaultInstance(), Hello.getDefaultInstance(), Map.of()),

@@ -5,6 +5,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.RequestRoute;
+import io.reactorraft.rsocket.internal.network.HostPort;
 import io.rsocket.Payload;
 import io.rsocket.frame.FrameHeaderCodec;
 import io.rsocket.frame.FrameType;
@@ -79,7 +82,7 @@ final class RawPeer implements AutoCloseable {
 
     /** Asks for the verdict, and waits for it. */
     HelloReply askForVerdict() throws IOException {
-        request(1, Route.HELLO);
+        request(1, RequestRoute.HELLO);
         while (true) {
             ByteBuf frame = read();
             if (FrameHeaderCodec.frameType(frame) == FrameType.NEXT_COMPLETE) {
@@ -91,7 +94,7 @@ final class RawPeer implements AutoCloseable {
         }
     }
 
-    RawPeer request(int streamId, Route route) throws IOException {
+    RawPeer request(int streamId, RequestRoute route) throws IOException {
         Payload payload = route.payload(ByteBuffer.allocate(0));
         return frame(
                 RequestResponseFrameCodec.encode(HEAP, streamId, false, payload.sliceMetadata(), payload.sliceData()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.testkit.TransportNode;
 import java.nio.ByteBuffer;

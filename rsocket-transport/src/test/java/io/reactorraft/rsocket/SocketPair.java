@@ -3,6 +3,9 @@ package io.reactorraft.rsocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.FrameGuard;
+import io.reactorraft.rsocket.internal.frames.KeepAlive;
 import io.rsocket.frame.PayloadFrameCodec;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -16,9 +19,9 @@ import reactor.netty.tcp.TcpClient;
 import reactor.netty.tcp.TcpServer;
 
 /** Two ends of one real connection over loopback, each on a thread of its own. */
-final class SocketPair implements AutoCloseable {
+public final class SocketPair implements AutoCloseable {
 
-    static final Duration SOON = Duration.ofSeconds(60);
+    public static final Duration SOON = Duration.ofSeconds(60);
 
     private final LoopResources nearLoop = LoopResources.create("test-near", 1, 1, true, false);
     private final LoopResources farLoop = LoopResources.create("test-far", 1, 1, true, false);
@@ -26,7 +29,7 @@ final class SocketPair implements AutoCloseable {
     private final FrameConnection near;
     private final FrameConnection far;
 
-    SocketPair() {
+    public SocketPair() {
         Sinks.One<FrameConnection> accepted = Sinks.one();
         server = TcpServer.create()
                 .runOn(farLoop)
@@ -47,24 +50,24 @@ final class SocketPair implements AutoCloseable {
     }
 
     /** The end that dialled. */
-    FrameConnection near() {
+    public FrameConnection near() {
         return near;
     }
 
     /** Asks on the event loop of the end that dialled. */
-    boolean nearIs(BooleanSupplier question) {
+    public boolean nearIs(BooleanSupplier question) {
         return Boolean.TRUE.equals(
                 Mono.<Boolean>create(sink -> near.execute(() -> sink.success(question.getAsBoolean())))
                         .block(SOON));
     }
 
     /** The end that was dialled. It reads nothing until somebody subscribes to what it receives. */
-    FrameConnection far() {
+    public FrameConnection far() {
         return far;
     }
 
     /** A payload frame of an odd stream, with these bytes behind its header. */
-    static ByteBuf frame(int streamId, byte... data) {
+    public static ByteBuf frame(int streamId, byte... data) {
         return PayloadFrameCodec.encode(
                 UnpooledByteBufAllocator.DEFAULT, streamId, false, false, true, null, Unpooled.wrappedBuffer(data));
     }

@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.internal.network.HostPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

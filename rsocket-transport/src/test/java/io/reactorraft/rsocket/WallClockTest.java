@@ -2,6 +2,7 @@ package io.reactorraft.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.testkit.TransportNode;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.wal.internal.groups.GroupLog;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,6 +1,11 @@
 package io.reactorraft.wal;
 
 import io.reactorraft.proto.Entry;
+import io.reactorraft.wal.internal.files.Directories;
+import io.reactorraft.wal.internal.groups.EntryBudget;
+import io.reactorraft.wal.internal.groups.EntryIndex;
+import io.reactorraft.wal.internal.groups.GroupLog;
+import io.reactorraft.wal.internal.groups.GroupView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -204,7 +209,7 @@ final class EntryReader implements AutoCloseable {
     private ExcerptTailer tailer(Path path, int cycle) throws IOException {
         // Chronicle warns if a queue lacks the metadata that the log does not need.
         Jvm.setThreadLocalExceptionHandlers(null, ExceptionHandler.ignoresEverything(), null);
-        queue = SegmentWriter.queue(LogDirectory.parent(path), Files.size(path))
+        queue = SegmentWriter.queue(Directories.parent(path), Files.size(path))
                 .readOnly(true)
                 .build();
         ExcerptTailer documents = queue.createTailer();

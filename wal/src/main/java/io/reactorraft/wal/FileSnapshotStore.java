@@ -4,6 +4,13 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.files.StoreThread;
+import io.reactorraft.wal.internal.files.SystemErrors;
+import io.reactorraft.wal.internal.snapshots.SnapshotDamagedException;
+import io.reactorraft.wal.internal.snapshots.SnapshotReader;
+import io.reactorraft.wal.internal.snapshots.SnapshotShelf;
+import io.reactorraft.wal.internal.snapshots.SnapshotWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
@@ -92,7 +99,8 @@ public final class FileSnapshotStore implements SnapshotStore {
                     : Mono.error(new IllegalStateException(
                             "this store is open in " + current.root + "; make another for " + directory));
         }
-        SnapshotShelf shelf = new SnapshotShelf(directory, owner, log, config, disk);
+        SnapshotShelf shelf =
+                new SnapshotShelf(directory, owner, log, config.chunkBytes(), config.reserveBytes(), disk);
         String name = "raft-snapshots-" + owner.nodeId();
         StoreThread executor = new StoreThread(name, this::closeStreams);
         Scheduler thread = Schedulers.fromExecutorService(executor, name);

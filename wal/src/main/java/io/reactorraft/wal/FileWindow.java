@@ -1,5 +1,6 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -20,7 +21,7 @@ final class FileWindow {
     /** Room for records that are larger is kept up to this. */
     private static final int HELD = 4 << 20;
 
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(SegmentWriter.PAGE);
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(Disk.PAGE);
 
     private ByteBuffer buffer = direct(STEP);
     private @Nullable FileChannel channel;

@@ -1,19 +1,16 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.wal.internal.files.Directories;
+import io.reactorraft.wal.internal.files.FileRights;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The files of a log. Others may lie beside them, such as notes, copies and {@code lost+found}; they are left alone.
@@ -42,7 +39,7 @@ record LogDirectory(Path root) {
     List<Segment> segments() throws IOException {
         List<Segment> found = new ArrayList<>();
         for (Path queue : queues()) {
-            for (Path file : list(queue, Files::isRegularFile)) {
+            for (Path file : Directories.list(queue, Files::isRegularFile)) {
                 int cycle = SegmentName.cycle(name(file));
                 if (cycle >= firstCycle(queue)) {
                     found.add(new Segment(cycle, file));
@@ -65,24 +62,24 @@ record LogDirectory(Path root) {
             tidy(queue);
         }
         if (!earlier.isEmpty()) {
-            sync(root.resolve(SEGMENTS));
+            Directories.sync(root.resolve(SEGMENTS));
         }
     }
 
     private static void tidy(Path queue) throws IOException {
-        OwnFiles.restrict(parent(queue)); // an earlier version let others read them
-        OwnFiles.restrict(queue);
-        for (Path file : list(queue, LogDirectory::isLeftover)) {
+        FileRights.restrict(Directories.parent(queue)); // an earlier version let others read them
+        FileRights.restrict(queue);
+        for (Path file : Directories.list(queue, LogDirectory::isLeftover)) {
             Files.delete(file);
         }
-        if (list(queue, any -> true).isEmpty()) {
+        if (Directories.list(queue, any -> true).isEmpty()) {
             Files.delete(queue);
         }
     }
 
     /** The directories of all openings. People may keep others beside them. */
     private List<Path> queues() throws IOException {
-        return list(root.resolve(SEGMENTS), path -> firstCycle(path) >= 0 && Files.isDirectory(path));
+        return Directories.list(root.resolve(SEGMENTS), path -> firstCycle(path) >= 0 && Files.isDirectory(path));
     }
 
     /** The first segment of an opening, which is the name of its directory; -1 where a name is not like that. */
@@ -104,32 +101,8 @@ record LogDirectory(Path root) {
 
     /** Makes every directory on the way to a queue durable. */
     void syncPathTo(Path queue) throws IOException {
-        sync(queue);
-        sync(root.resolve(SEGMENTS));
-        sync(root);
-    }
-
-    /** The directory that a file of the log lies in. */
-    static Path parent(Path file) {
-        return Objects.requireNonNull(file.getParent(), "a file of the log lies in a directory");
-    }
-
-    /** Makes the names in a directory durable. */
-    static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
-
-    /** What a directory holds, by name; nothing where there is none. */
-    static List<Path> list(Path directory, Predicate<Path> filter) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.filter(filter).sorted().toList();
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause();
-        }
+        Directories.sync(queue);
+        Directories.sync(root.resolve(SEGMENTS));
+        Directories.sync(root);
     }
 }

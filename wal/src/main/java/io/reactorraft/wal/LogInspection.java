@@ -6,6 +6,8 @@ import io.reactorraft.proto.SegmentStart;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.wal.internal.files.DirectoryLock;
+import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -107,7 +109,7 @@ public record LogInspection(
                 segments.add(report(file, reader));
             }
         }
-        Groups groups = new Groups(0);
+        GroupLogs groups = new GroupLogs(0);
         try {
             Recovery.Result found = new Recovery(log, null, groups).run();
             Recovery.Repair repair = found.repair();
@@ -138,7 +140,7 @@ public record LogInspection(
         return new SegmentReport(file.path(), end, first, last, records, reader.stop() + " at " + reader.offset());
     }
 
-    private static List<GroupReport> reports(Groups groups) {
+    private static List<GroupReport> reports(GroupLogs groups) {
         return groups.numbered().stream()
                 .map(group -> {
                     GroupStart now = group.start();

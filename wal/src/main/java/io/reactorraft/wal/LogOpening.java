@@ -5,6 +5,12 @@ import io.reactorraft.proto.SegmentStart;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
+import io.reactorraft.wal.internal.files.Directories;
+import io.reactorraft.wal.internal.files.DirectoryLock;
+import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.files.FileRights;
+import io.reactorraft.wal.internal.files.SystemErrors;
+import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -50,17 +56,17 @@ final class LogOpening {
         Path directory = root.toAbsolutePath();
         Path there = directory;
         while (!Files.exists(there)) {
-            there = LogDirectory.parent(there);
+            there = Directories.parent(there);
         }
-        OwnFiles.createDirectories(root);
-        for (Path made = directory; !made.equals(there); made = LogDirectory.parent(made)) {
-            syncIfReadable(LogDirectory.parent(made));
+        FileRights.createDirectories(root);
+        for (Path made = directory; !made.equals(there); made = Directories.parent(made)) {
+            syncIfReadable(Directories.parent(made));
         }
     }
 
     private static void syncIfReadable(Path directory) throws IOException {
         try {
-            LogDirectory.sync(directory);
+            Directories.sync(directory);
         } catch (AccessDeniedException notOurs) {
             return; // whoever may write into it need not be allowed to read it, and only readers can sync
         }
@@ -80,7 +86,7 @@ final class LogOpening {
     }
 
     /** What the writer is put together from; {@code reader} is told which files there are, and prepares new ones. */
-    record Wiring(WalConfig config, Groups groups, SyncTimer timer, Disk disk, LogReader reader) {}
+    record Wiring(WalConfig config, GroupLogs groups, SyncTimer timer, Disk disk, LogReader reader) {}
 
     private WalWriter begin(LogDirectory directory, Recovery.Result found, Wiring wiring, DirectoryLock held)
             throws IOException {
@@ -164,7 +170,7 @@ final class LogOpening {
             rewrite(channel, last.bytes());
             channel.force(true);
         }
-        LogDirectory.sync(LogDirectory.parent(last.path()));
+        Directories.sync(Directories.parent(last.path()));
     }
 
     private static void rewrite(FileChannel channel, long bytes) throws IOException {
@@ -182,7 +188,7 @@ final class LogOpening {
     /** What segments of earlier openings do not use is the disk's again: most of them, where little was written. */
     private static void giveBack(List<Segment> segments) throws IOException {
         for (Segment segment : segments) {
-            long used = (segment.bytes() + SegmentWriter.PAGE - 1) & -SegmentWriter.PAGE;
+            long used = (segment.bytes() + Disk.PAGE - 1) & -Disk.PAGE;
             if (used > 0 && Files.size(segment.path()) > used) {
                 try (FileChannel channel = FileChannel.open(segment.path(), StandardOpenOption.WRITE)) {
                     channel.truncate(used);

@@ -1,6 +1,9 @@
 package io.reactorraft.wal;
 
 import io.reactorraft.proto.Entry;
+import io.reactorraft.wal.internal.files.StoreThread;
+import io.reactorraft.wal.internal.files.SystemErrors;
+import io.reactorraft.wal.internal.groups.GroupLog;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -1,6 +1,7 @@
 package io.reactorraft.wal;
 
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.wal.internal.groups.GroupLog;
 import java.io.IOException;
 
 /** The mark of a snapshot whose bytes are durable: from here on it stands in for the entries it covers (§7). */

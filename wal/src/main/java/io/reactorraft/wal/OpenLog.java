@@ -2,6 +2,10 @@ package io.reactorraft.wal;
 
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.wal.internal.files.DirectoryLock;
+import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.groups.GroupLogs;
+import io.reactorraft.wal.internal.jvm.JvmFlags;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +39,7 @@ final class OpenLog {
         this.thread = new WalThread("raft-wal-" + owner.nodeId(), config.maxQueuedWrites(), this::open);
         this.reader = new LogReader("raft-wal-read-" + owner.nodeId(), config.maxQueuedReads(), this::unlock);
         this.wiring = new LogOpening.Wiring(
-                config, new Groups(config.cacheBytes()), new SyncTimer(metrics, config.slowSync()), disk, reader);
+                config, new GroupLogs(config.cacheBytes()), new SyncTimer(metrics, config.slowSync()), disk, reader);
         this.released = reader.end();
         this.opened = thread.start()
                 .map(writer -> new LogStore.Owner(owner.clusterId(), owner.nodeId(), writer.dataId()))
@@ -52,7 +56,7 @@ final class OpenLog {
     }
 
     /** What was recovered and what came since; refused before it is there and once it is given up. */
-    Groups groups() {
+    GroupLogs groups() {
         if (thread.writer() == null) {
             throw new IllegalStateException("the log in " + directory + " is not open yet: wait for open()");
         }

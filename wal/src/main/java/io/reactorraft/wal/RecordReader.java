@@ -1,5 +1,6 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -180,10 +181,8 @@ final class RecordReader {
         long highest = lost + window.fileSize() / RecordLayout.PAYLOAD;
         long toCheck = CHECKED_TIMES * window.fileSize();
         for (long at = (from + 3) & ~3L; window.has(at, RecordLayout.PAYLOAD); at += 4) {
-            if (at % SegmentWriter.PAGE == 0 && window.isZeroPage(at)) {
-                at += SegmentWriter.PAGE
-                        - RecordLayout.NUMBER
-                        - Long.BYTES; // the next number is partly on the next page
+            if (at % Disk.PAGE == 0 && window.isZeroPage(at)) {
+                at += Disk.PAGE - RecordLayout.NUMBER - Long.BYTES; // the next number is partly on the next page
                 continue;
             }
             long candidate = window.getLong(at + RecordLayout.NUMBER);

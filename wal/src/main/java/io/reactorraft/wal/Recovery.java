@@ -9,6 +9,9 @@ import io.reactorraft.proto.Truncation;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
+import io.reactorraft.wal.internal.groups.EntryIndex;
+import io.reactorraft.wal.internal.groups.GroupLog;
+import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -37,7 +40,7 @@ final class Recovery {
 
     private final LogDirectory directory;
     private final LogStore.@Nullable Owner expected;
-    private final Groups groups;
+    private final GroupLogs groups;
     private final RecordReader reader = new RecordReader();
     private final EntryHead entry = new EntryHead();
     private final List<Segment> live = new ArrayList<>();
@@ -54,14 +57,14 @@ final class Recovery {
     private long nextWord = System.nanoTime() + NANOS_BETWEEN_WORDS;
 
     /** @param expected whose log it must be; null: whoever's */
-    Recovery(LogDirectory directory, LogStore.@Nullable Owner expected, Groups groups) {
+    Recovery(LogDirectory directory, LogStore.@Nullable Owner expected, GroupLogs groups) {
         this.directory = directory;
         this.expected = expected;
         this.groups = groups;
     }
 
     /**
-     * What was found; the groups are in the {@link Groups} given.
+     * What was found; the groups are in the {@link GroupLogs} given.
      *
      * @param owner the oldest head; null in a new log
      * @param tear where a tail that was never acknowledged was torn; null: nowhere

@@ -1,5 +1,6 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,15 +28,15 @@ import org.jspecify.annotations.Nullable;
 final class RepairNote {
 
     /** Longer documents have none: a batch is closed at 1 MiB, so these hold one large record. */
-    private static final int MAX_COVERED = (2 << 20) + SegmentWriter.PAGE;
+    private static final int MAX_COVERED = (2 << 20) + Disk.PAGE;
 
     /** What a note takes at most. */
-    static final int MAX_BYTES = 2 * SegmentWriter.PAGE;
+    static final int MAX_BYTES = 2 * Disk.PAGE;
 
     private static final long MAGIC = 0x7269_6170_6572_5252L;
     private static final int CHECKED_FROM = 12;
     private static final int HEAD = 36;
-    private static final int PAGE = SegmentWriter.PAGE;
+    private static final int PAGE = Disk.PAGE;
     private static final long MASK = 0xA5A5_A5A5_A5A5_A5A5L;
     private static final byte[] ZEROS = new byte[PAGE];
 

@@ -1,5 +1,8 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.files.SpareHandles;
+import io.reactorraft.wal.internal.files.SystemErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,10 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.wal.internal.files.Directories;
+import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.files.FileRights;
+import io.reactorraft.wal.internal.files.Mappings;
+import io.reactorraft.wal.internal.files.SpareHandles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -46,9 +51,6 @@ final class SegmentWriter implements AutoCloseable {
 
     private static final long TIMEOUT_MILLIS = 500;
 
-    /** What a disk may write or not. */
-    static final int PAGE = 4096;
-
     /** What begins a document, at a multiple of its size. */
     static final int HEADER = 4;
 
@@ -65,9 +67,9 @@ final class SegmentWriter implements AutoCloseable {
     private final SingleChronicleQueue queue;
     private final ExcerptAppender appender;
     private final RepairNote note;
-    private final byte[] lead = new byte[PAGE];
+    private final byte[] lead = new byte[Disk.PAGE];
     private final ByteBuffer header = ByteBuffer.allocateDirect(HEADER).order(ByteOrder.LITTLE_ENDIAN);
-    private final ByteBuffer zeros = ByteBuffer.allocateDirect(2 * PAGE);
+    private final ByteBuffer zeros = ByteBuffer.allocateDirect(2 * Disk.PAGE);
     private ByteBuffer pages = ByteBuffer.allocateDirect(0);
     private int cycle;
 
@@ -85,7 +87,7 @@ final class SegmentWriter implements AutoCloseable {
     SegmentWriter(Path directory, int firstCycle, RepairNote note, LogOpening.Wiring wiring) throws IOException {
         this.directory = directory;
         this.note = note;
-        OwnFiles.createDirectories(directory);
+        FileRights.createDirectories(directory);
         this.handles = new SpareHandles(directory);
         this.disk = wiring.disk();
         this.freeRoom = disk.freeRoom(directory);
@@ -99,7 +101,7 @@ final class SegmentWriter implements AutoCloseable {
                 .timeProvider(() -> this.cycle * SegmentName.CYCLE_MILLIS);
         this.queue = Mappings.of(directory.resolve(LogDirectory.CHRONICLES_OWN), builder::build);
         this.appender = Mappings.of(path(firstCycle), queue::createAppender);
-        OwnFiles.restrict(directory.resolve(LogDirectory.CHRONICLES_OWN));
+        FileRights.restrict(directory.resolve(LogDirectory.CHRONICLES_OWN));
     }
 
     /** The queue in a directory, with segments of at most that size. */
@@ -190,9 +192,9 @@ final class SegmentWriter implements AutoCloseable {
             at = bytes.writePosition();
             FileChannel current = file == null ? begin(bytes) : file;
             ByteBuffer laid = lay(document, bytes, at, lastRecord);
-            unsyncedFrom = Math.min(unsyncedFrom, (at - HEADER) & -PAGE);
+            unsyncedFrom = Math.min(unsyncedFrom, (at - HEADER) & -Disk.PAGE);
             unsyncedTo = at + laid.remaining();
-            write(laid, current, at, (at + length) & -PAGE);
+            write(laid, current, at, (at + length) & -Disk.PAGE);
             bytes.writePosition(at + length);
             whole = true;
         } finally {
@@ -215,7 +217,7 @@ final class SegmentWriter implements AutoCloseable {
         long first = at - bytes.position();
         if (next > at) {
             FileWindow.write(bytes.limit((int) (next - first)), file, first);
-            FileWindow.write(bytes.limit((int) (next + PAGE - first)), file, first);
+            FileWindow.write(bytes.limit((int) (next + Disk.PAGE - first)), file, first);
         }
         FileWindow.write(bytes.limit(end), file, first);
     }
@@ -253,9 +255,9 @@ final class SegmentWriter implements AutoCloseable {
      */
     private ByteBuffer lay(ByteBuffer document, MappedBytes bytes, long at, long lastRecord) {
         int length = document.remaining();
-        long first = (at - HEADER) & -PAGE;
+        long first = (at - HEADER) & -Disk.PAGE;
         int before = (int) (at - first);
-        int needed = before + length + 2 * PAGE + RepairNote.MAX_BYTES;
+        int needed = before + length + 2 * Disk.PAGE + RepairNote.MAX_BYTES;
         if (pages.capacity() < needed) {
             pages = ByteBuffer.allocateDirect(needed + needed / 2).order(ByteOrder.LITTLE_ENDIAN);
         }
@@ -274,7 +276,7 @@ final class SegmentWriter implements AutoCloseable {
         }
         disk.sync(this::force);
         if (!wasSynced) {
-            LogDirectory.sync(directory);
+            Directories.sync(directory);
             wasSynced = true;
             handles.keep();
         }
@@ -315,7 +317,7 @@ final class SegmentWriter implements AutoCloseable {
     void delete(Path segment) throws IOException {
         handles.lend();
         Path old = Files.move(segment, SegmentName.with(SegmentName.OLD, segment), StandardCopyOption.ATOMIC_MOVE);
-        LogDirectory.sync(LogDirectory.parent(segment));
+        Directories.sync(Directories.parent(segment));
         supply.delete(old);
         queue.refreshDirectoryListing();
         handles.keep();

@@ -1,5 +1,6 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.time.Duration;
 
 /**
@@ -34,7 +35,7 @@ public record WalConfig(
     private static final int DOCUMENT_OVERHEAD = 64;
 
     private static final WalConfig DEFAULTS =
-            new WalConfig(64 << 20, 8L << 20, 1_024, 64 * Groups.MAX_GROUPS, Duration.ofSeconds(1), true);
+            new WalConfig(64 << 20, 8L << 20, 1_024, 64 * GroupLogs.MAX_GROUPS, Duration.ofSeconds(1), true);
 
     public WalConfig {
         SnapshotConfig.require(

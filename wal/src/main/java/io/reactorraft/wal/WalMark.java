@@ -1,6 +1,8 @@
 package io.reactorraft.wal;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.wal.internal.files.FileRights;
+import io.reactorraft.wal.internal.files.Mappings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -41,8 +43,8 @@ final class WalMark implements AutoCloseable {
     static WalMark open(Path directory, ByteString dataId) throws IOException {
         Path file = directory.resolve(FILE);
         try (FileChannel channel =
-                OwnFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            OwnFiles.restrict(file); // an earlier version may have made it
+                FileRights.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            FileRights.restrict(file); // an earlier version may have made it
             long size = channel.size();
             if (size < FILE_BYTES) { // room for both slots, before the disk is full
                 channel.write(ByteBuffer.allocate((int) (FILE_BYTES - size)), size);

@@ -9,6 +9,9 @@ import io.reactorraft.proto.SegmentStart;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.Truncation;
 import io.reactorraft.spi.DiskFullException;
+import io.reactorraft.wal.internal.groups.EntryIndex;
+import io.reactorraft.wal.internal.groups.GroupLog;
+import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +31,7 @@ final class WalWriter implements AutoCloseable {
     private static final int SLACK = 16 << 10;
 
     private final WalConfig config;
-    private final Groups groups;
+    private final GroupLogs groups;
     private final SegmentWriter writer;
     private final WalMark mark;
     private final SyncTimer timer;

@@ -1,5 +1,6 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;

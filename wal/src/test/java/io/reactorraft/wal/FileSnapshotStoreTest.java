@@ -3,6 +3,8 @@ package io.reactorraft.wal;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.testkit.SnapshotStoreContract;
+import io.reactorraft.wal.internal.snapshots.SnapshotName;
+import io.reactorraft.wal.internal.snapshots.SnapshotShelf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException.Kind;
+import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
 /** Bounds that are reached, and what is left when a store is closed. */
-class LimitsTest {
+public class LimitsTest {
 
     @TempDir
     Path directory;
@@ -33,7 +34,7 @@ class LimitsTest {
     @Test
     void oneGroupMoreThanALogTakesIsRefused() {
         ChronicleLogStore store = Logs.open(directory, WalConfig.defaults().withSegmentBytes(1 << 20));
-        for (int group = 1; group <= Groups.MAX_GROUPS; group++) {
+        for (int group = 1; group <= GroupLogs.MAX_GROUPS; group++) {
             store.view("group-" + group);
         }
 
@@ -183,7 +184,7 @@ class LimitsTest {
         }
     }
 
-    static String target(Path handle) {
+    public static String target(Path handle) {
         try {
             return Files.readSymbolicLink(handle).toString();
         } catch (IOException closedMeanwhile) {

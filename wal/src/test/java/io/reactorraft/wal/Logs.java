@@ -9,6 +9,8 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
+import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,24 +27,24 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** What the tests of this package write, and how they lay hands on its files. */
-final class Logs {
-    static final Duration SOON = Duration.ofMinutes(2);
-    static final String GROUP = "orders";
+public final class Logs {
+    public static final Duration SOON = Duration.ofMinutes(2);
+    public static final String GROUP = "orders";
     static final HardState UNCHANGED = HardState.getDefaultInstance();
 
     private static final LogStore.Owner OWNER = new LogStore.Owner("c1", "n1", ByteString.EMPTY);
 
     /** Segments as small as they come, and next to nothing in memory. */
-    static final WalConfig SMALL =
+    public static final WalConfig SMALL =
             WalConfig.defaults().withSegmentBytes(256 << 10).withCacheBytes(1_000);
 
     private Logs() {}
 
-    static ChronicleLogStore open(Path directory) {
+    public static ChronicleLogStore open(Path directory) {
         return open(directory, SMALL);
     }
 
-    static ChronicleLogStore open(Path directory, WalConfig config) {
+    public static ChronicleLogStore open(Path directory, WalConfig config) {
         return open(directory, new ChronicleLogStore(config));
     }
 
@@ -56,21 +58,21 @@ final class Logs {
     }
 
     /** Reads the log back as an opening does, and writes nothing. */
-    static Groups recover(Path directory) throws IOException {
-        Groups groups = new Groups(0);
+    static GroupLogs recover(Path directory) throws IOException {
+        GroupLogs groups = new GroupLogs(0);
         new Recovery(new LogDirectory(directory), OWNER, groups).run();
         return groups;
     }
 
-    static long lastIndex(Groups groups) {
+    static long lastIndex(GroupLogs groups) {
         return Objects.requireNonNull(groups.find(GROUP), GROUP).view().lastIndex();
     }
 
-    static void close(ChronicleLogStore store) {
+    public static void close(ChronicleLogStore store) {
         store.close().block(SOON);
     }
 
-    static void append(ChronicleLogStore store, List<Entry> entries) {
+    public static void append(ChronicleLogStore store, List<Entry> entries) {
         append(store, GROUP, entries);
     }
 
@@ -82,13 +84,13 @@ final class Logs {
         return Objects.requireNonNull(store.read(GROUP, from, to, 0).block(SOON));
     }
 
-    static List<Entry> entries(long first, long last, int bytes) {
+    public static List<Entry> entries(long first, long last, int bytes) {
         return LongStream.rangeClosed(first, last)
                 .mapToObj(index -> entry(index, bytes))
                 .toList();
     }
 
-    static Entry entry(long index, int bytes) {
+    public static Entry entry(long index, int bytes) {
         byte[] data = new byte[bytes];
         for (int i = 0; i < bytes; i++) {
             data[i] = (byte) (index + i);
@@ -108,7 +110,7 @@ final class Logs {
                 .build();
     }
 
-    static SnapshotMetadata snapshot(String group, long index) {
+    public static SnapshotMetadata snapshot(String group, long index) {
         return SnapshotMetadata.newBuilder()
                 .setGroupId(group)
                 .setIndex(index)
@@ -144,7 +146,7 @@ final class Logs {
         return Long.parseLong(said.substring(0, said.indexOf('\t')));
     }
 
-    static byte[] bytes(Path file, long offset, int length) throws IOException {
+    public static byte[] bytes(Path file, long offset, int length) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             ByteBuffer buffer = ByteBuffer.allocate(length);
             while (buffer.hasRemaining() && channel.read(buffer, offset + buffer.position()) >= 0) {
@@ -154,7 +156,7 @@ final class Logs {
         }
     }
 
-    static void overwrite(Path file, long offset, byte... bytes) {
+    public static void overwrite(Path file, long offset, byte... bytes) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             ByteBuffer buffer = ByteBuffer.wrap(bytes);
             while (buffer.hasRemaining()) {
@@ -186,7 +188,7 @@ final class Logs {
         }
     }
 
-    static void assertRefused(Kind kind, String where, ThrowingCallable start) {
+    public static void assertRefused(Kind kind, String where, ThrowingCallable start) {
         assertThatThrownBy(start).isInstanceOfSatisfying(StartRefusedException.class, refused -> {
             org.assertj.core.api.Assertions.assertThat(refused.kind()).isEqualTo(kind);
             org.assertj.core.api.Assertions.assertThat(refused.getMessage())

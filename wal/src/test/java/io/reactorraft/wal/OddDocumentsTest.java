@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import com.sun.management.ThreadMXBean;
 import io.reactorraft.proto.Entry;
+import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -147,7 +148,7 @@ class OddDocumentsTest {
         long first = endOf(segment);
         Logs.append(store, Logs.entries(2, 2, 1_000));
         long overhead = endOf(segment) - first - 1_000;
-        int filling = (int) (4 * SegmentWriter.PAGE - endOf(segment) - overhead);
+        int filling = (int) (4 * Disk.PAGE - endOf(segment) - overhead);
         Logs.append(store, Logs.entries(3, 3, filling));
         Logs.close(store);
 

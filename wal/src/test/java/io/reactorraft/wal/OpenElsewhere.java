@@ -4,7 +4,7 @@ import io.reactorraft.spi.StartRefusedException;
 import java.nio.file.Path;
 
 /** A process that opens a log, says how that went, and closes it. */
-final class OpenElsewhere {
+public final class OpenElsewhere {
     private OpenElsewhere() {}
 
     public static void main(String[] directory) {

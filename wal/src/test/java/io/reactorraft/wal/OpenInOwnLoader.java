@@ -6,7 +6,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 
 /** Opens a log with classes that a loader of their own loaded, as those of an executable jar are. */
-final class OpenInOwnLoader {
+public final class OpenInOwnLoader {
     private OpenInOwnLoader() {}
 
     public static void main(String[] directory) throws Exception {
@@ -16,7 +16,7 @@ final class OpenInOwnLoader {
     }
 
     /** A loader that shares no class of the class path with the one that runs this. */
-    static URLClassLoader loader() throws Exception {
+    public static URLClassLoader loader() throws Exception {
         String[] path = System.getProperty("java.class.path").split(File.pathSeparator, -1);
         URL[] urls = new URL[path.length];
         for (int i = 0; i < path.length; i++) {
@@ -26,7 +26,7 @@ final class OpenInOwnLoader {
     }
 
     /** Runs {@link OpenElsewhere} as that loader has it. */
-    static String open(ClassLoader loader, String directory) throws Exception {
+    public static String open(ClassLoader loader, String directory) throws Exception {
         var program = loader.loadClass(OpenElsewhere.class.getName()).getDeclaredMethod("open", String.class);
         program.setAccessible(true);
         return String.valueOf(program.invoke(null, directory));

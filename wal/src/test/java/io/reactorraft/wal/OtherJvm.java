@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the {@code main} method of a test class in a process of its own, on the JDK that runs the tests. */
-final class OtherJvm {
+public final class OtherJvm {
     private final List<String> command = new ArrayList<>();
 
     /** {@code flags}: for the JVM. */
-    OtherJvm(String... flags) {
+    public OtherJvm(String... flags) {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(flags));
     }
 
     /** Runs the JVM through another command, such as {@code unshare}. */
-    OtherJvm within(String... outer) {
+    public OtherJvm within(String... outer) {
         command.addAll(0, List.of(outer));
         return this;
     }
@@ -32,9 +32,9 @@ final class OtherJvm {
      * @param last line of its standard output
      * @param errors all of its standard error
      */
-    record Output(String last, String errors) {}
+    public record Output(String last, String errors) {}
 
-    Output run(Class<?> program, Object... arguments) throws IOException, InterruptedException {
+    public Output run(Class<?> program, Object... arguments) throws IOException, InterruptedException {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
         for (Object argument : arguments) {
             command.add(argument.toString());

@@ -2,6 +2,8 @@ package io.reactorraft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.files.SpareHandles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

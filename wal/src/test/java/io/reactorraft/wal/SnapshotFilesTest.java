@@ -10,6 +10,12 @@ import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
 import io.reactorraft.testkit.InMemoryDisk;
 import io.reactorraft.testkit.InMemoryLogStore;
+import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.snapshots.CheckedFile;
+import io.reactorraft.wal.internal.snapshots.NewerSnapshot;
+import io.reactorraft.wal.internal.snapshots.SnapshotDamagedException;
+import io.reactorraft.wal.internal.snapshots.SnapshotName;
+import io.reactorraft.wal.internal.snapshots.SnapshotShelf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -115,13 +121,13 @@ class SnapshotFilesTest {
         SnapshotMetadata saved = save(open(SMALL), 5);
         Path file = FileSnapshotStoreTest.file(directory, saved);
         byte[] whole = Files.readAllBytes(file);
-        assertThat(SnapshotCheck.of(file, 4 << 10).metadata()).isEqualTo(saved);
+        assertThat(CheckedFile.of(file, 4 << 10).metadata()).isEqualTo(saved);
 
         for (int at = 0; at < whole.length; at++) {
             byte[] flipped = whole.clone();
             flipped[at] ^= 0x10;
             Files.write(file, flipped);
-            assertThat(SnapshotCheck.of(file, 4 << 10).fault())
+            assertThat(CheckedFile.of(file, 4 << 10).fault())
                     .as("byte %d", at)
                     .isNotNull()
                     .matches("(?s)\\Q" + file + "\\E:\\d+ is damaged: .*")
@@ -136,12 +142,12 @@ class SnapshotFilesTest {
 
         for (int length = 0; length < whole.length; length++) {
             Files.write(file, Arrays.copyOf(whole, length));
-            assertThat(SnapshotCheck.of(file, 4 << 10).fault())
+            assertThat(CheckedFile.of(file, 4 << 10).fault())
                     .as("%d bytes", length)
                     .contains(":");
         }
         Files.write(file, Arrays.copyOf(whole, whole.length + 1));
-        assertThat(SnapshotCheck.of(file, 4 << 10).fault()).contains(":" + whole.length + " is damaged");
+        assertThat(CheckedFile.of(file, 4 << 10).fault()).contains(":" + whole.length + " is damaged");
     }
 
     @Test
@@ -173,7 +179,7 @@ class SnapshotFilesTest {
         assertThat(names()).containsExactly(SnapshotName.of(marked), "notes.txt");
     }
 
-    /** Groups that share a log may each have a store of their own. */
+    /** GroupLogs that share a log may each have a store of their own. */
     @Test
     void whatAnotherStoreOfThisProcessWritesIsNoLeftover() throws IOException {
         SnapshotMetadata saved = save(open(SMALL), 5);

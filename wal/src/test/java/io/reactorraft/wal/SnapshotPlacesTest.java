@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.snapshots.CheckedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
@@ -90,7 +92,7 @@ class SnapshotPlacesTest {
 
         Thread.currentThread().interrupt();
         try {
-            assertThatThrownBy(() -> SnapshotCheck.of(file, 4 << 10)).isInstanceOf(ClosedByInterruptException.class);
+            assertThatThrownBy(() -> CheckedFile.of(file, 4 << 10)).isInstanceOf(ClosedByInterruptException.class);
         } finally {
             assertThat(Thread.interrupted()).isTrue();
         }

@@ -51,8 +51,10 @@ class DocumentedLimitsTest {
                         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                         .importPackages("io.reactorraft")
                         .stream()
-                        .filter(type -> type.getPackageName()
-                                .matches("io\\.reactorraft(\\.core|\\.replicated|\\.rsocket|\\.wal)?"))
+                        .filter(
+                                type -> type.getPackageName()
+                                        .matches(
+                                                "io\\.reactorraft(\\.core|\\.replicated|\\.rsocket|\\.wal)?(\\.internal\\..*)?"))
                         .flatMap(type -> type.getFields().stream())
                         .filter(field -> field.getName().matches("[A-Z_]+"))
                         .filter(field -> List.of("int", "long")

@@ -124,15 +124,16 @@ final class HouseRules {
             .that()
             .resideInAPackage("io.reactorraft.rsocket..")
             .should()
-            .dependOnClassesThat(residesInOurs("io.reactorraft.rsocket", "io.reactorraft.spi", "io.reactorraft.proto"))
+            .dependOnClassesThat(residesInOurs("io.reactorraft.spi", "io.reactorraft.proto")
+                    .and(JavaClass.Predicates.resideOutsideOfPackage("io.reactorraft.rsocket..")))
             .because("it carries messages and does not understand them");
 
     static final ArchRule LOG_KNOWS_THE_SPI_AND_THE_VIEW_ALONE = noClasses()
             .that()
             .resideInAPackage("io.reactorraft.wal..")
             .should()
-            .dependOnClassesThat(residesInOurs(
-                    "io.reactorraft.wal", "io.reactorraft.spi", "io.reactorraft.proto", "io.reactorraft.core"))
+            .dependOnClassesThat(residesInOurs("io.reactorraft.spi", "io.reactorraft.proto", "io.reactorraft.core")
+                    .and(JavaClass.Predicates.resideOutsideOfPackage("io.reactorraft.wal..")))
             .because("it stores entries and does not understand them");
 
     static final ArchRule COORDINATION_KNOWS_THE_API_ALONE = noClasses()

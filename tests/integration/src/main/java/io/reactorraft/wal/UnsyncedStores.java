@@ -2,6 +2,7 @@ package io.reactorraft.wal;
 
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SnapshotStore;
+import io.reactorraft.wal.internal.files.Disk;
 
 /** Stores that acknowledge what is not durable. No setting of the product leads here. */
 public final class UnsyncedStores {

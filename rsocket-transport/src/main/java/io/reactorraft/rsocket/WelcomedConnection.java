@@ -1,0 +1,42 @@
+package io.reactorraft.rsocket;
+
+import io.reactorraft.proto.Hello;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.rsocket.RSocket;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A connection that we dialled and whose other side made us welcome.
+ *
+ * @param welcome what was said in the last greeting
+ * @param address where the other side was reached
+ * @param requests how many requests on it are outstanding
+ */
+record WelcomedConnection(
+        FrameConnection connection, RSocket socket, Handshake.Welcome welcome, String address, AtomicInteger requests) {
+
+    WelcomedConnection(FrameConnection connection, RSocket socket, Handshake.Welcome welcome, String address) {
+        this(connection, socket, welcome, address, new AtomicInteger());
+    }
+
+    /** The same connection after another greeting. */
+    WelcomedConnection greeted(Handshake.Welcome latest) {
+        return new WelcomedConnection(connection, socket, latest, address, requests);
+    }
+
+    /** The same connection, with other objections. */
+    WelcomedConnection judged(Map<String, Objection> now) {
+        return greeted(new Handshake.Welcome(welcome.sent(), remote(), now));
+    }
+
+    /** What the other side said of itself. */
+    Hello remote() {
+        return welcome.answerer();
+    }
+
+    /** By group, why nothing passes for it. */
+    Map<String, Objection> objections() {
+        return welcome.objections();
+    }
+}

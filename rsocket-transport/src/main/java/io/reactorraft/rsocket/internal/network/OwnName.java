@@ -1,0 +1,26 @@
+package io.reactorraft.rsocket.internal.network;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Many systems map their own name to an address that no other machine reaches: Debian writes 127.0.1.1 into /etc/hosts. */
+public final class OwnName {
+
+    private OwnName() {}
+
+    /** What to say of a node that listens there; null: nothing, or it was meant so. */
+    public static @Nullable String warning(HostPort asked, InetAddress bound) {
+        String host = asked.host().toLowerCase(Locale.ROOT);
+        boolean isMeant = host.equals("localhost")
+                || host.endsWith(".localhost")
+                || NetUtil.isValidIpV4Address(host)
+                || NetUtil.isValidIpV6Address(host);
+        return isMeant || !bound.isLoopbackAddress()
+                ? null
+                : "'" + asked.host() + "' is " + bound.getHostAddress()
+                        + " on this machine, so members on other machines cannot reach this one; listen on 0.0.0.0:"
+                        + asked.port() + " instead";
+    }
+}

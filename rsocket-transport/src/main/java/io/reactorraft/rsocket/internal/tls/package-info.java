@@ -1,0 +1,10 @@
+/**
+ * What TLS needs besides the JDK: reads keys and certificates from PEM files, and finds words for a failed handshake.
+ *
+ * Files are read on threads that may block. {@code Credentials} uses {@code PemFile} and {@code PrivateKeys}, and the connections
+ * use {@code TlsReasons}.
+ */
+@NullMarked
+package io.reactorraft.rsocket.internal.tls;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package io.reactorraft.rsocket.internal.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.DefaultEventLoop;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+
+class LentThreadTest {
+    private static final Duration SOON = Duration.ofMinutes(1);
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicInteger waitedForReading = new AtomicInteger();
+    private final DefaultEventLoop netty = new DefaultEventLoop() {
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            waitedForReading.incrementAndGet();
+            return super.schedule(task, delay, unit);
+        }
+    };
+    private final LentThread lent = new LentThread(netty, nanos::get);
+
+    @AfterEach
+    void end() {
+        netty.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+
+    private void runOne() {
+        Mono.create(sink -> lent.execute(sink::success)).block(SOON);
+    }
+
+    @Test
+    void tasksWaitForTheSocketsOnceAMillisecond() {
+        runOne();
+        assertThat(waitedForReading).hasValue(0);
+        nanos.addAndGet(LentThread.MOST_WITHOUT_READING_NANOS);
+        runOne();
+        runOne();
+        assertThat(waitedForReading).hasValue(1);
+        nanos.addAndGet(LentThread.MOST_WITHOUT_READING_NANOS);
+        runOne();
+        assertThat(waitedForReading).hasValue(2);
+    }
+}

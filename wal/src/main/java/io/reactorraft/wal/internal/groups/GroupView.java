@@ -1,0 +1,151 @@
+package io.reactorraft.wal.internal.groups;
+
+import io.reactorraft.core.LogView;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.HardState;
+import io.reactorraft.proto.SnapshotMetadata;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is durable of one group: terms, positions and the newest entries.
+ *
+ * <p><b>Threads.</b> The log's thread changes it once a batch is durable, the loop and the reading thread ask it. One lock
+ * guards all; nobody does I/O under it, and no step under it depends on the length of the log.
+ */
+public final class GroupView implements LogView {
+    private final TermRuns terms = new TermRuns();
+    private final EntryIndex index = new EntryIndex();
+    private final EntryCache cache;
+    private HardState hardState = HardState.getDefaultInstance();
+    private SnapshotMetadata mark = SnapshotMetadata.getDefaultInstance();
+
+    GroupView(long cacheBytes) {
+        this.cache = new EntryCache(cacheBytes);
+    }
+
+    @Override
+    public synchronized long firstIndex() {
+        return terms.base() + 1;
+    }
+
+    @Override
+    public synchronized long lastIndex() {
+        return terms.last();
+    }
+
+    @Override
+    public synchronized long term(long index) {
+        return terms.term(index);
+    }
+
+    @Override
+    public @Nullable List<Entry> entries(long from, long to, long maxBytes) {
+        EntryBudget budget = new EntryBudget(maxBytes);
+        synchronized (this) {
+            cache.collect(from, Math.min(to, terms.last() + 1), budget);
+        }
+        return budget.count() == 0 ? null : budget.entries();
+    }
+
+    @Override
+    public @Nullable SnapshotMetadata snapshot() {
+        SnapshotMetadata newest = mark();
+        return newest.getIndex() == 0 ? null : newest;
+    }
+
+    /** What the newest entries take in memory. */
+    public synchronized long cachedBytes() {
+        return cache.bytes();
+    }
+
+    public synchronized HardState hardState() {
+        return hardState;
+    }
+
+    public synchronized SnapshotMetadata mark() {
+        return mark;
+    }
+
+    public synchronized void hardState(HardState durable) {
+        hardState = durable;
+    }
+
+    /** Entries of the document at that {@link EntryIndex#position} became durable, and whatever they replace is gone. */
+    public synchronized void append(List<Entry> entries, long position) {
+        for (Entry entry : entries) {
+            add(entry.getIndex(), entry.getTerm(), position);
+            cache.append(entry);
+        }
+    }
+
+    /** Takes note of an entry on disk. Recovery calls it without the lock, as nobody else looks yet. */
+    void add(long entryIndex, long term, long position) {
+        if (entryIndex <= terms.last()) {
+            truncate(entryIndex - 1);
+        }
+        terms.append(term);
+        index.append(entryIndex, position);
+    }
+
+    /** Entries after this index are gone. */
+    synchronized void truncate(long after) {
+        terms.truncate(after);
+        index.truncate(after);
+        cache.truncate(after);
+    }
+
+    /** A snapshot is marked; where {@code logBegins}, the log is empty after it from here on. */
+    public synchronized void mark(SnapshotMetadata snapshot, boolean logBegins) {
+        mark = snapshot;
+        if (logBegins) {
+            reset(snapshot.getIndex(), snapshot.getTerm());
+        }
+    }
+
+    /** The log is empty after {@code base}. */
+    synchronized void reset(long base, long term) {
+        terms.reset(base, term);
+        index.truncate(0);
+        cache.truncate(0);
+    }
+
+    /** Nobody waits for entries up to this index. */
+    public synchronized void evict(long upTo) {
+        cache.evict(upTo);
+    }
+
+    /** Segments before {@code cycle} are gone. */
+    synchronized void compact(int cycle) {
+        long first = index.compact(cycle, terms.last() + 1);
+        if (first > terms.base() + 1) {
+            terms.compact(first - 1);
+            cache.compact(first - 1);
+        }
+    }
+
+    /**
+     * Hands over what is in memory from {@code from} on.
+     *
+     * @return where on disk to go on, where the first entry is not in memory
+     */
+    public @Nullable synchronized Stretch collect(long from, long to, EntryBudget budget) {
+        if (from <= terms.base() || to > terms.last() + 1) {
+            throw new IndexOutOfBoundsException("entries " + from + " to " + (to - 1)
+                    + " were asked for, and the log holds " + (terms.base() + 1) + " to " + terms.last());
+        }
+        if (cache.get(from) == null) {
+            return new Stretch(index.positionBefore(from), index.runEnd(from, to));
+        }
+        cache.collect(from, to, budget);
+        return null;
+    }
+
+    /**
+     * Where on disk entries lie in a row.
+     *
+     * @param position from where to walk to the first one, as {@link EntryIndex#position}
+     * @param end one past the last index that this walk finds
+     */
+    public record Stretch(long position, long end) {}
+}

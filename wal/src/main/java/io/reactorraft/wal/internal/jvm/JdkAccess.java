@@ -1,0 +1,83 @@
+package io.reactorraft.wal.internal.jvm;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Constructor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens packages of {@code java.base} while the program runs, as {@code --add-opens} does when it starts.
+ *
+ * <p>Only the JDK's own code may call the method that does this. {@code sun.reflect.ReflectionFactory}, which the JDK exports
+ * to serialization libraries, hands out the constructor of a {@link MethodHandles.Lookup} that may call it too. Unlike {@code
+ * sun.misc.Unsafe}, which could read such an object from memory, it is not deprecated, and the JDK prints no warning about it.
+ *
+ * <p>Where this fails nothing has changed. {@link JvmFlags} checks the result, and names the flags that are missing.
+ */
+final class JdkAccess {
+    private static final Logger log = LoggerFactory.getLogger(JdkAccess.class);
+
+    /** The mode of a lookup that may call everything; see the source of {@link MethodHandles.Lookup}. */
+    private static final int TRUSTED = -1;
+
+    private JdkAccess() {}
+
+    /** Opens the packages of {@code java.base} to the module. */
+    static void open(Iterable<String> packages, Module to) {
+        try {
+            MethodHandle open = trusted()
+                    .findVirtual(
+                            Module.class,
+                            "implAddOpens",
+                            MethodType.methodType(void.class, String.class, Module.class));
+            for (String name : packages) {
+                open.invoke(Object.class.getModule(), name, to);
+            }
+        } catch (Throwable refused) {
+            log.debug("this JDK opens no package at run time", refused);
+        }
+    }
+
+    /**
+     * Lets classes of the class path load native libraries, as {@code --enable-native-access=ALL-UNNAMED} does. Chronicle loads
+     * one, and from Java 22 on the JDK warns about it. An operator's {@code --illegal-native-access=deny} stays in force.
+     */
+    static void enableNativeAccess() {
+        try {
+            MethodHandles.Lookup lookup = trusted();
+            if (!isNativeAccessDenied(lookup)) {
+                lookup.findStatic(
+                                Module.class,
+                                "implAddEnableNativeAccessToAllUnnamed",
+                                MethodType.methodType(void.class))
+                        .invoke();
+            }
+        } catch (Throwable refused) {
+            log.debug("this JDK enables no native access at run time", refused);
+        }
+    }
+
+    private static boolean isNativeAccessDenied(MethodHandles.Lookup lookup) throws Throwable {
+        Class<?> bootstrap = Class.forName("jdk.internal.module.ModuleBootstrap");
+        Class<?> mode;
+        try {
+            mode = Class.forName("jdk.internal.module.ModuleBootstrap$IllegalNativeAccess");
+        } catch (ClassNotFoundException before24) {
+            return false;
+        }
+        Object set = lookup.findStatic(bootstrap, "illegalNativeAccess", MethodType.methodType(mode))
+                .invoke();
+        return set.toString().equals("DENY");
+    }
+
+    private static MethodHandles.Lookup trusted() throws ReflectiveOperationException {
+        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+        Constructor<?> hidden = MethodHandles.Lookup.class.getDeclaredConstructor(Class.class, Class.class, int.class);
+        Constructor<?> opened = (Constructor<?>) factory.getMethod(
+                        "newConstructorForSerialization", Class.class, Constructor.class)
+                .invoke(factory.getMethod("getReflectionFactory").invoke(null), MethodHandles.Lookup.class, hidden);
+        return (MethodHandles.Lookup) opened.newInstance(Object.class, null, TRUSTED);
+    }
+}

@@ -1,0 +1,58 @@
+package io.reactorraft.wal.internal.snapshots;
+
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.wal.internal.files.Directories;
+import io.reactorraft.wal.internal.files.SystemErrors;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One snapshot file, read from its head to its end.
+ *
+ * @param metadata null: not even its head can be read
+ * @param fault file, offset and what is wrong there; null: the file is whole
+ */
+public record CheckedFile(
+        Path file,
+        @Nullable SnapshotMetadata metadata,
+        @Nullable String fault) {
+
+    /** All snapshot files of a data directory, oldest first; files that are still being written are none. */
+    public static List<CheckedFile> all(Path dataDirectory, int chunkBytes) throws IOException {
+        List<CheckedFile> checks = new ArrayList<>();
+        for (Path file : Directories.list(dataDirectory.resolve(SnapshotShelf.DIRECTORY), SnapshotName::isSnapshot)) {
+            try {
+                checks.add(of(file, chunkBytes));
+            } catch (FileSystemException notSeen) {
+                checks.add(new CheckedFile(file, null, file + ":0 cannot be read: " + SystemErrors.explain(notSeen)));
+            }
+        }
+        return checks;
+    }
+
+    /** Fails where the file could not be looked at: an interrupt, no right to read it, no file handle left. That is no damage. */
+    public static CheckedFile of(Path file, int chunkBytes) throws IOException {
+        SnapshotMetadata head = null;
+        try (SnapshotReader reader = new SnapshotReader(file, chunkBytes)) {
+            head = reader.head().getMetadata();
+            while (reader.next() != null) {
+                // all of it must be there
+            }
+            return new CheckedFile(file, reader.metadata(), null);
+        } catch (NoSuchFileException missing) {
+            return new CheckedFile(file, null, file + ":0 is missing");
+        } catch (SnapshotDamagedException damaged) {
+            return new CheckedFile(file, head, damaged.getMessage());
+        } catch (ClosedChannelException | FileSystemException notSeen) {
+            throw notSeen;
+        } catch (IOException unreadable) {
+            return new CheckedFile(file, head, file + ":0 cannot be read (" + unreadable + ")");
+        }
+    }
+}

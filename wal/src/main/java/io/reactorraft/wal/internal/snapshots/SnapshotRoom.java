@@ -1,0 +1,41 @@
+package io.reactorraft.wal.internal.snapshots;
+
+import io.reactorraft.spi.LogStore;
+import io.reactorraft.wal.internal.files.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * How much of the disk a snapshot may fill: the log beside it needs room for its next segments, or a state that does not
+ * fit would stop all writes again and again, at each attempt. Where the log has no room anyway there is nothing to keep
+ * for it, and a snapshot is what gives it some.
+ */
+record SnapshotRoom(Path directory, long reserveBytes, Disk disk, LogStore log) {
+
+    /** On a small disk the reserve is this part of it at most. */
+    private static final int LEAST_PART = 10;
+
+    /**
+     * Refuses to begin what is not going to fit, or to go on if the rest is the log's.
+     *
+     * @param expectedBytes what the snapshot is about to take; 0: nothing is known, or some of it is written
+     */
+    void check(long expectedBytes) throws IOException {
+        if (missing(expectedBytes) > 0) {
+            throw new IOException("there is no room for a snapshot in " + directory + ": "
+                    + disk.usableBytes(directory) + " bytes are free, and " + kept()
+                    + " are kept for the log"
+                    + (expectedBytes == 0 ? "" : "; it takes about " + expectedBytes)
+                    + ". Free some, or enlarge the disk");
+        }
+    }
+
+    /** How many bytes more would have to be free; 0 or less if there is enough. */
+    long missing(long expectedBytes) throws IOException {
+        return expectedBytes + kept() - disk.usableBytes(directory);
+    }
+
+    private long kept() throws IOException {
+        return log.isFull() ? 0 : Math.min(reserveBytes, disk.totalBytes(directory) / LEAST_PART);
+    }
+}

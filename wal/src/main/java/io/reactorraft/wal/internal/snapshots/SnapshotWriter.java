@@ -1,0 +1,181 @@
+package io.reactorraft.wal.internal.snapshots;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.proto.SnapshotFileHead;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.LogStore.Owner;
+import io.reactorraft.wal.internal.files.Directories;
+import io.reactorraft.wal.internal.files.FileRights;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.zip.CRC32C;
+
+/**
+ * One snapshot on its way to the disk: temporary file, sync, rename, sync of the directory.
+ *
+ * <p>Used on the store's thread alone.
+ */
+public final class SnapshotWriter implements AutoCloseable {
+
+    /** How much may wait for the disk: the log beside it waits for all of that when it syncs. */
+    private static final long SYNC_EVERY_BYTES = 4 << 20;
+
+    /** No rest is longer, however slow the disk: whoever sends the snapshot waits meanwhile. */
+    private static final Duration MAX_REST = Duration.ofSeconds(1);
+
+    private final SnapshotMetadata metadata;
+    private final Path file;
+    private final Path temporary;
+    private final SnapshotRoom room;
+    private final FileChannel channel;
+    private final ByteBuffer chunk;
+    private final CRC32C content = new CRC32C();
+    private long contentBytes;
+    private long unsynced;
+    private long owedNanos;
+
+    /** Begins a file; {@code metadata} has the id that names it. */
+    SnapshotWriter(SnapshotRoom room, Owner owner, SnapshotMetadata metadata, int chunkBytes) throws IOException {
+        this.metadata = metadata;
+        this.room = room;
+        this.file = room.directory().resolve(SnapshotName.of(metadata));
+        this.temporary = file.resolveSibling(file.getFileName() + SnapshotName.TEMPORARY_SUFFIX);
+        this.chunk = ByteBuffer.allocateDirect(chunkBytes).order(ByteOrder.LITTLE_ENDIAN);
+        this.channel = FileRights.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try {
+            head(SnapshotFileHead.newBuilder()
+                    .setFormatVersion(SnapshotLayout.FORMAT_VERSION)
+                    .setClusterId(owner.clusterId())
+                    .setDataId(owner.dataId())
+                    .setMetadata(
+                            metadata.toBuilder().clearSizeBytes().clearCrc32C().build())
+                    .build());
+        } catch (IOException | RuntimeException failed) {
+            close();
+            throw failed;
+        }
+    }
+
+    /** Appends one buffer as one frame; the buffer is not kept, and its position is left as it is. */
+    public void write(ByteBuffer buffer) throws IOException {
+        int length = buffer.remaining();
+        if (length > SnapshotLayout.MAX_BUFFER_BYTES) {
+            throw new IllegalArgumentException("a snapshot's buffer has " + length + " bytes, and "
+                    + SnapshotLayout.MAX_BUFFER_BYTES + " are the limit; emit smaller ones");
+        }
+        integer(length);
+        integer(SnapshotLayout.frameChecksum(buffer));
+        bytes(buffer.duplicate());
+    }
+
+    /**
+     * For how long to leave the disk to others before more is written: as long as it was busy with this snapshot since the
+     * last time somebody asked. A log beside it would else wait at every sync for gigabytes.
+     */
+    public Duration rest() {
+        Duration rest = Duration.ofNanos(Math.min(owedNanos, MAX_REST.toNanos()));
+        owedNanos = 0;
+        return rest;
+    }
+
+    /** Ends the file and makes it durable under its name. */
+    public SnapshotMetadata finish() throws IOException {
+        flush();
+        int checksum = (int) content.getValue();
+        integer(SnapshotLayout.END);
+        integer(checksum);
+        SnapshotMetadata whole = metadata.toBuilder()
+                .setSizeBytes(contentBytes + SnapshotLayout.FRAME_BYTES) // with the end
+                .setCrc32C(checksum)
+                .build();
+        checkAgainstSender(whole);
+        flush();
+        room.disk().sync(() -> channel.force(false));
+        channel.close();
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        Directories.sync(Directories.parent(file));
+        return whole;
+    }
+
+    SnapshotMetadata metadata() {
+        return metadata;
+    }
+
+    /** Where it was not finished, nothing of it is left. */
+    @Override
+    public void close() throws IOException {
+        channel.close();
+        Files.deleteIfExists(temporary);
+    }
+
+    /** What was received is framed as it was sent, so that it must come out the same. */
+    private void checkAgainstSender(SnapshotMetadata whole) throws IOException {
+        boolean told = metadata.getSizeBytes() != 0;
+        boolean same = whole.getSizeBytes() == metadata.getSizeBytes() && whole.getCrc32C() == metadata.getCrc32C();
+        if (told && !same) {
+            throw new IOException("the snapshot at " + metadata.getIndex() + " of group " + metadata.getGroupId()
+                    + " is not what was sent: " + whole.getSizeBytes() + " bytes with checksum "
+                    + Integer.toHexString(whole.getCrc32C()) + ", not " + metadata.getSizeBytes() + " with "
+                    + Integer.toHexString(metadata.getCrc32C()) + "; it is to be sent again");
+        }
+    }
+
+    private void head(SnapshotFileHead head) throws IOException {
+        ByteString message = head.toByteString();
+        ByteBuffer bytes = ByteBuffer.allocate(SnapshotLayout.HEAD_BYTES + message.size())
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(SnapshotLayout.MAGIC)
+                .putInt(0)
+                .putInt(message.size())
+                .put(message.asReadOnlyByteBuffer());
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.flip().position(8));
+        bytes.putInt(4, (int) crc.getValue()).position(0);
+        while (bytes.hasRemaining()) {
+            channel.write(bytes);
+        }
+    }
+
+    private void integer(int value) throws IOException {
+        if (chunk.remaining() < Integer.BYTES) {
+            flush();
+        }
+        chunk.putInt(value);
+    }
+
+    private void bytes(ByteBuffer buffer) throws IOException {
+        int end = buffer.limit();
+        while (buffer.position() < end) {
+            if (!chunk.hasRemaining()) {
+                flush();
+            }
+            int next = Math.min(chunk.remaining(), end - buffer.position()); // its position may be near the largest int
+            chunk.put(buffer.limit(buffer.position() + next));
+        }
+    }
+
+    private void flush() throws IOException {
+        chunk.flip();
+        content.update(chunk.duplicate());
+        contentBytes += chunk.remaining();
+        unsynced += chunk.remaining();
+        while (chunk.hasRemaining()) {
+            channel.write(chunk);
+        }
+        chunk.clear();
+        if (unsynced >= SYNC_EVERY_BYTES) {
+            long begun = System.nanoTime();
+            room.disk().sync(() -> channel.force(false));
+            owedNanos += System.nanoTime() - begun;
+            unsynced = 0;
+            room.check(0);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.reactorraft.wal.internal.jvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.reactorraft.wal.OpenElsewhere;
+import io.reactorraft.wal.OpenInOwnLoader;
+import io.reactorraft.wal.OtherJvm;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The log needs no flag of the JVM. Where an operator forbids what it needs, the refusal names the flag. */
+class JvmFlagsTest {
+    private static final String OPENED = "opened by n1";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aJvmWithoutFlagsOpensALog() throws Exception {
+        OtherJvm.Output output = new OtherJvm().run(OpenElsewhere.class, directory);
+
+        assertThat(output.last()).isEqualTo(OPENED);
+        assertThat(output.errors()).doesNotContain("restricted method", "--enable-native-access", "Exception");
+    }
+
+    @Test
+    void aLoaderOfItsOwnOpensALogWithoutFlags() throws Exception {
+        assertThat(new OtherJvm().run(OpenInOwnLoader.class, directory).last()).isEqualTo(OPENED);
+    }
+
+    @Test
+    void theFlagsOfEarlierVersionsDoNoHarm() throws Exception {
+        List<String> flags = new ArrayList<>();
+        for (String flag : JvmFlags.missing(opened -> false, exported -> false, JvmFlags.class.getModule())) {
+            flags.addAll(List.of(flag.split(" ")));
+        }
+
+        assertThat(new OtherJvm(flags.toArray(String[]::new))
+                        .run(OpenElsewhere.class, directory)
+                        .last())
+                .isEqualTo(OPENED);
+    }
+
+    @Test
+    void whatIsMissingIsNamedAsItIsToBeAdded() {
+        assertThat(JvmFlags.missing(opened -> false, exported -> false, JvmFlags.class.getModule()))
+                .containsExactly(
+                        "--add-opens java.base/java.lang.reflect=ALL-UNNAMED",
+                        "--add-opens java.base/sun.nio.ch=ALL-UNNAMED",
+                        "--add-exports java.base/jdk.internal.ref=ALL-UNNAMED");
+        assertThat(JvmFlags.missing(opened -> true, exported -> false, Object.class.getModule()))
+                .containsExactly("--add-exports java.base/jdk.internal.ref=java.base");
+    }
+
+    @Test
+    void aJavaWithoutTheModuleThatChronicleNeedsIsRefused() throws Exception {
+        assertThat(new OtherJvm("--limit-modules", "java.se")
+                        .run(OpenElsewhere.class, directory)
+                        .last())
+                .isEqualTo("FLAGS the log cannot map its files: this Java lacks the module jdk.unsupported");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void whereTheOperatorForbidsMemoryAccessTheRefusalNamesTheFlag() throws Exception {
+        assumeTrue(Runtime.version().feature() >= 24, "the flag came with Java 24");
+
+        assertThat(new OtherJvm("--sun-misc-unsafe-memory-access=deny")
+                        .run(OpenElsewhere.class, directory)
+                        .last())
+                .isEqualTo(
+                        "FLAGS the log cannot map its files: start the JVM with --sun-misc-unsafe-memory-access=allow");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aForbiddenNativeLibraryIsNotNeeded() throws Exception {
+        assumeTrue(Runtime.version().feature() >= 24, "the flag came with Java 24");
+
+        assertThat(new OtherJvm("--illegal-native-access=deny")
+                        .run(OpenElsewhere.class, directory)
+                        .last())
+                .isEqualTo(OPENED);
+    }
+}
