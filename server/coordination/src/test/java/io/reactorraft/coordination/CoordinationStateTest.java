@@ -13,6 +13,8 @@ import io.reactorraft.coordination.proto.Put;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.store.SortedTree;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -93,6 +95,34 @@ class CoordinationStateTest {
 
         assertThat(owner("a")).isEqualTo(new HeldNames.Request(other, 1));
         assertThat(state.names(Kind.LOCK).all()).containsOnlyKeys("a");
+    }
+
+    /** Going through all locks takes a thousand times as long. The benchmark {@code coordination} has the exact ratio. */
+    @Test
+    void theEndOfASessionDoesNotGoThroughTheLocksOfOthers() {
+        long alone = cpuNanosToEndSessions();
+        long other = open("other");
+        for (int i = 1; i <= 50_000; i++) {
+            acquire(other, i, "lock " + i);
+        }
+
+        assertThat(cpuNanosToEndSessions()).isLessThan(30 * alone);
+    }
+
+    /** The best of some rounds, in time of this thread alone, so that a busy machine changes nothing. */
+    private long cpuNanosToEndSessions() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long best = Long.MAX_VALUE;
+        for (int round = 0; round < 3; round++) {
+            long begun = threads.getCurrentThreadCpuTime();
+            for (int i = 0; i < 500; i++) {
+                long session = open("job");
+                acquire(session, 1, "own");
+                apply(Commands.end(session));
+            }
+            best = Math.min(best, threads.getCurrentThreadCpuTime() - begun);
+        }
+        return best;
     }
 
     @Test
