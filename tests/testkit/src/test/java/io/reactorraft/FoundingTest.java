@@ -124,6 +124,24 @@ class FoundingTest {
         cluster.pass(SECOND.multipliedBy(5));
         assertThat(cluster.machine("n3").failure())
                 .isInstanceOf(StartRefusedException.class)
+                .hasMessageContaining("its data directory is not to be used again")
+                .hasMessageContaining("Membership.add(Member.voter(\"n3\", \"host3:7000\"))");
+        assertThat(cluster.log("n3").lastIndex()).isEqualTo(Founding.INDEX);
+    }
+
+    /** No handshake refuses a node of which the group has never heard, so the node finds out by itself. */
+    @Test
+    void oneThatWasNotOnTheListOfTheFoundersEndsAndKeepsItsDirectory() {
+        VirtualCluster cluster = new VirtualCluster(1, 2);
+        List.of("n1", "n2").forEach(id -> found(cluster, id).value(cluster));
+        cluster.started();
+        cluster.giveDisk("n3", new MemoryLog(cluster.time, "n3"));
+        found(cluster, "n3").value(cluster);
+        cluster.list("n1", "n2", "n3");
+        cluster.start("n3");
+        cluster.pass(SECOND.multipliedBy(5));
+        assertThat(cluster.machine("n3").failure())
+                .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("was founded without this directory")
                 .hasMessageContaining("Membership.add(Member.voter(\"n3\", \"host3:7000\"))");
         assertThat(cluster.log("n3").lastIndex()).isEqualTo(Founding.INDEX);

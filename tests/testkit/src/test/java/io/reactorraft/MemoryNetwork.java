@@ -8,6 +8,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Transport;
+import io.reactorraft.testkit.InMemoryNetwork;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,30 +26,32 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * A network in memory, on one thread: each hop takes a millisecond, and a test says which message, answer or address fails. It stands
- * beside the InMemoryNetwork and the SimulatedNetwork of the test kit because there dice decide what is lost.
+ * An {@link InMemoryNetwork} on one thread, with the faults that a test names: which message, answer or address fails, and what a
+ * transport knows of its peers. Each hop takes a millisecond. Handshakes, refusals and delivery are those of the transport that the
+ * contract checks.
  */
 final class MemoryNetwork {
     private static final Duration HOP = Duration.ofMillis(1);
 
+    /** The RSocket transport answers a removed member for so long, on the connection that the member had. */
+    private static final Duration CLOSE_GRACE = Duration.ofSeconds(1);
+
     private final Scheduler scheduler;
+    private final InMemoryNetwork network;
     private final Map<String, Transport.Receiver> receivers = new HashMap<>();
-    private final Map<String, Long> generations = new HashMap<>();
     private final List<PeerStatus> known = new ArrayList<>();
     private final Map<String, Duration> clocks = new HashMap<>();
     private long questions;
     private boolean asksPeers;
     private final Map<String, Long> sent = new HashMap<>();
-    private final Map<String, Transport.Refusal> refused = new HashMap<>();
-    private final Set<String> met = new HashSet<>();
-    private final Map<String, String> idsByAddress = new HashMap<>();
     private final Map<String, String> answering = new HashMap<>();
-    private final Map<String, Member> identities = new HashMap<>();
+    private final Map<String, Ear> earsByAddress = new HashMap<>();
     private final Map<String, Link> links = new HashMap<>();
     private final Set<String> hidden = new HashSet<>();
     private final Set<String> cutOff = new HashSet<>();
@@ -64,6 +67,7 @@ final class MemoryNetwork {
 
     MemoryNetwork(Scheduler scheduler) {
         this.scheduler = scheduler;
+        this.network = new InMemoryNetwork(scheduler, 0);
     }
 
     /** How far the node's clock is ahead; its peers, and the node itself, measure that at once. */
@@ -153,13 +157,27 @@ final class MemoryNetwork {
         Objects.requireNonNull(receivers.get(message.getTo())).receive(message);
     }
 
+    /** As if the node had asked it. */
+    Mono<ByteBuffer> request(String id, String address, ByteBuffer body) {
+        return Objects.requireNonNull(links.get(id)).request("default", address, body);
+    }
+
     /** Cuts it off from everybody. */
     void isolate(String id) {
         cutOff.add(id);
-        disconnect(id);
+        links.keySet().forEach(other -> cut(id, other));
+    }
+
+    private void cut(String id, String other) {
+        if (!id.equals(other)) {
+            network.cut(id, other);
+        }
     }
 
     void heal() {
+        for (String id : cutOff) {
+            links.keySet().stream().filter(other -> !other.equals(id)).forEach(other -> network.mend(id, other));
+        }
         cutOff.clear();
     }
 
@@ -201,71 +219,113 @@ final class MemoryNetwork {
 
     Transport transport(String id) {
         Link link = new Link(id);
-        links.put(id, link);
+        Link before = links.put(id, link);
+        if (before != null) {
+            before.transport.close().subscribe();
+        }
+        (cutOff.contains(id) ? links.keySet() : cutOff).forEach(other -> cut(id, other));
         return link;
     }
 
     /** Nothing of this start of the node is heard any more, and it hears nothing. */
     void kill(String id) {
-        Objects.requireNonNull(links.get(id)).dead = true;
+        Link link = Objects.requireNonNull(links.get(id));
+        link.dead = true;
+        link.transport.close().subscribe();
         receivers.remove(id);
     }
 
-    private boolean connected(String from, String to) {
-        return !cutOff.contains(from) && !cutOff.contains(to) && receivers.containsKey(to);
-    }
+    /** Passes on what the transport tells a node, except that a peer is gone: the test says when a node learns of that. */
+    private final class Ear implements Transport.Receiver {
+        private final String id;
+        private final Transport.Receiver node;
+        private final Map<String, Long> welcomedMillis = new HashMap<>();
 
-    /** As a handshake would: each judges the other, and who is refused is told so once, and when there is news. */
-    private boolean shakeHands(String from, Transport.Receiver sender, String to, Transport.Receiver receiver) {
-        boolean welcome = judge(to, receiver, from, sender) && judge(from, sender, to, receiver);
-        if (welcome) {
-            introduce(from, sender, receiver, to);
-            introduce(to, receiver, sender, from);
+        Ear(String id, Transport.Receiver node) {
+            this.id = id;
+            this.node = node;
         }
-        return welcome;
-    }
 
-    private void introduce(String peer, Transport.Receiver introduced, Transport.Receiver receiver, String id) {
-        if (met.add(id + ">" + peer)) {
-            receiver.met(shown(peer, introduced));
-        }
-    }
-
-    /** As a handshake shows it. */
-    private Member shown(String id, Transport.Receiver receiver) {
-        return Objects.requireNonNull(identities.get(id)).toBuilder()
-                .addStandings(receiver.standing().toBuilder().setGroupId("default"))
-                .build();
-    }
-
-    /** The connections of the node are gone; whoever talks to it again shakes hands anew. */
-    private void disconnect(String id) {
-        met.removeIf(pair -> pair.startsWith(id + ">") || pair.endsWith(">" + id));
-    }
-
-    private boolean judge(String judge, Transport.Receiver judging, String judged, Transport.Receiver told) {
-        Member peer = shown(judged, told);
-        long generation = generations.getOrDefault(judged, 0L);
-        boolean earlier = generation != Transport.Identity.NO_GENERATION
-                && generation < generations.getOrDefault(judge, 0L)
-                && !judging.knows(peer);
-        Transport.Refusal refusal = earlier
-                ? new Transport.Refusal(Verdict.WRONG_GENERATION, "'" + judged + "' is of an earlier generation")
-                : judging.judge(peer);
-        if (refusal == null) {
-            refused.remove(judge + ">" + judged);
-        } else {
-            disconnect(judged);
-            Transport.Refusal last = refused.put(judge + ">" + judged, refusal);
-            if (refusal.isNotYet() || refusal.isNewsAfter(last)) {
-                told.refused(judge, refusal);
+        @Override
+        public void receive(Message message) {
+            if (!id.equals(readsOnly) || message.getType() == MessageType.MSG_READ_INDEX_RESPONSE) {
+                node.receive(message);
             }
         }
-        return refusal == null;
+
+        @Override
+        public void unreachable(String peerId) {
+            node.unreachable(peerId);
+        }
+
+        @Override
+        public Transport.@Nullable Refusal judge(Member peer) {
+            Transport.Refusal refusal = node.judge(peer);
+            if (refusal == null) {
+                welcomedMillis.put(peer.getId(), scheduler.now(TimeUnit.MILLISECONDS));
+            }
+            return refusal;
+        }
+
+        /** Whether the caller was refused as removed, and its connection still stands. */
+        boolean isInGrace(String caller, Transport.NotSentException notSent) {
+            Transport.Refusal refusal = notSent.refusal();
+            Long welcomed = welcomedMillis.get(caller);
+            return refusal != null
+                    && refusal.verdict() == Verdict.REMOVED
+                    && welcomed != null
+                    && scheduler.now(TimeUnit.MILLISECONDS) - welcomed < CLOSE_GRACE.toMillis();
+        }
+
+        @Override
+        public boolean knows(Member peer) {
+            return node.knows(peer);
+        }
+
+        @Override
+        public void refused(String peerId, Transport.Refusal refusal) {
+            node.refused(peerId, refusal);
+        }
+
+        @Override
+        public Standing standing() {
+            return node.standing();
+        }
+
+        @Override
+        public void met(Member peer) {
+            node.met(peer);
+        }
+
+        @Override
+        public Mono<ByteBuffer> request(ByteBuffer body) {
+            Consumer<ByteBuffer> loser = losing.get(id);
+            if (loser != null) {
+                loser.accept(body);
+                return broken();
+            }
+            return node.request(body).delayElement(HOP, scheduler).flatMap(reply -> arriving(id, reply));
+        }
+
+        @Override
+        public Mono<Void> snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
+            return node.snapshot(metadata, content);
+        }
+    }
+
+    /** A reply is lost if the node at either end was cut off meanwhile. */
+    private Mono<ByteBuffer> arriving(String id, ByteBuffer reply) {
+        return cutOff.contains(id) ? broken() : Mono.just(reply);
+    }
+
+    private static Mono<ByteBuffer> broken() {
+        return Mono.error(new IllegalStateException("the connection broke"));
     }
 
     private final class Link implements Transport {
         private final String id;
+        private final Transport transport = network.transport();
+        private String address = "";
         private boolean dead;
 
         Link(String id) {
@@ -279,21 +339,18 @@ final class MemoryNetwork {
 
         @Override
         public Mono<String> start(Identity self, String listenAddress) {
-            idsByAddress.values().removeIf(id::equals);
-            idsByAddress.put(self.self().getAddresses(0), id);
-            identities.put(id, self.self());
-            generations.put(id, self.generation());
-            refused.keySet().removeIf(who -> who.endsWith(">" + id));
-            disconnect(id);
-            return step("start").thenReturn(listenAddress);
+            address = self.self().getAddresses(0);
+            return step("start").then(transport.start(self, address));
         }
 
         @Override
         public Disposable join(String groupId, Receiver receiver) {
+            Ear ear = new Ear(id, receiver);
             if (!dead) {
                 receivers.put(id, receiver);
+                earsByAddress.put(address, ear);
             }
-            return () -> receivers.remove(id, receiver);
+            return Disposables.composite(transport.join(groupId, ear), () -> receivers.remove(id, receiver));
         }
 
         @Override
@@ -302,15 +359,16 @@ final class MemoryNetwork {
                 throw new AssertionError(id + " names its peers before its group has joined");
             }
             namings.merge(id, 1L, Long::sum);
-            scheduler.schedule(() -> peers.forEach(peer -> greet(peer.getId())), HOP.toMillis(), TimeUnit.MILLISECONDS);
+            afterHop(() -> transport.peers(groupId, peers));
         }
 
-        private void greet(String other) {
-            Receiver here = receivers.get(id);
-            Receiver there = receivers.get(other);
-            if (!other.equals(id) && here != null && there != null && connected(id, other)) {
-                shakeHands(id, here, other, there);
-            }
+        private void afterHop(Runnable task) {
+            scheduler.schedule(task, HOP.toMillis(), TimeUnit.MILLISECONDS);
+        }
+
+        /** Never completes for a node that was killed. */
+        private Mono<Void> hop() {
+            return Mono.delay(HOP, scheduler).flatMap(passed -> dead ? Mono.never() : Mono.empty());
         }
 
         @Override
@@ -386,83 +444,41 @@ final class MemoryNetwork {
                 return;
             }
             sent.merge(id + " " + message.getType(), 1L, Long::sum);
-            scheduler.schedule(
-                    () -> {
-                        Receiver there = receivers.get(message.getTo());
-                        Receiver here = receivers.get(id);
-                        if (message.getTo().equals(readsOnly)
-                                && message.getType() != MessageType.MSG_READ_INDEX_RESPONSE) {
-                            return;
-                        }
-                        if (there != null && here != null && connected(id, message.getTo())) {
-                            if (shakeHands(id, here, message.getTo(), there)) {
-                                there.receive(message);
-                            }
-                        } else if (here != null) {
-                            here.unreachable(message.getTo());
-                        }
-                    },
-                    HOP.toMillis(),
-                    TimeUnit.MILLISECONDS);
+            afterHop(() -> transport.send(groupId, message));
         }
 
         @Override
         public Mono<Void> sendSnapshot(String peerId, SnapshotMetadata metadata, Flux<ByteBuffer> content) {
-            return Mono.delay(HOP, scheduler)
-                    .filter(sent -> !dead)
-                    .switchIfEmpty(Mono.never())
-                    .then(content.collectList())
-                    .flatMap(buffers -> {
-                        Receiver there = receivers.get(peerId);
-                        return there == null || !connected(id, peerId)
-                                ? Mono.error(new IllegalStateException("no way to " + peerId))
-                                : there.snapshot(metadata, Flux.fromIterable(buffers));
-                    })
+            return hop().then(content.collectList())
+                    .flatMap(buffers -> transport.sendSnapshot(peerId, metadata, Flux.fromIterable(buffers)))
                     .timeout(Duration.ofSeconds(2), scheduler);
         }
 
         @Override
-        public Mono<ByteBuffer> request(String groupId, String address, ByteBuffer body) {
-            return Mono.delay(HOP, scheduler)
-                    .filter(sent -> !dead)
-                    .switchIfEmpty(Mono.never())
-                    .flatMap(sent -> {
-                        Transport.Refusal refusal = refusing.get(address);
-                        if (refusal != null) {
-                            return Mono.error(
-                                    new NotSentException(refusal, refusal.reason(), new IllegalStateException()));
-                        }
-                        String to = hidden.contains(address)
-                                ? null
-                                : answering.getOrDefault(address, idsByAddress.get(address));
-                        @Nullable Receiver there = to == null ? null : receivers.get(to);
-                        if (to == null || there == null || !connected(id, to)) {
-                            return Mono.error(new NotSentException("no way to " + address));
-                        }
-                        Receiver here = receivers.get(id);
-                        Transport.Refusal verdict = here == null ? null : there.judge(shown(id, here));
-                        // The connection of one that was removed stands for a while.
-                        if (verdict != null && verdict.verdict() == Verdict.WIPED) {
-                            return Mono.error(
-                                    new NotSentException(verdict, verdict.reason(), new IllegalStateException()));
-                        }
-                        Consumer<ByteBuffer> loser = losing.get(to);
-                        if (loser != null) {
-                            loser.accept(body);
-                            return Mono.error(new IllegalStateException("the connection broke"));
-                        }
-                        return there.request(body)
-                                .delayElement(HOP, scheduler)
-                                .flatMap(reply -> connected(id, to)
-                                        ? Mono.just(reply)
-                                        : Mono.error(new IllegalStateException("the connection broke")));
-                    });
+        public Mono<ByteBuffer> request(String groupId, String called, ByteBuffer body) {
+            return hop().then(Mono.defer(() -> {
+                Refusal refusal = refusing.get(called);
+                if (refusal != null) {
+                    return Mono.error(new NotSentException(refusal, refusal.reason(), new IllegalStateException()));
+                }
+                if (hidden.contains(called)) {
+                    return Mono.error(new NotSentException("no way to " + called));
+                }
+                Link other = links.get(answering.get(called));
+                return transport
+                        .request(groupId, other == null ? called : other.address, body)
+                        .onErrorResume(NotSentException.class, notSent -> {
+                            Ear there = earsByAddress.get(called);
+                            return there != null && there.isInGrace(id, notSent) ? there.request(body) : Mono.error(notSent);
+                        })
+                        .flatMap(reply -> arriving(id, reply));
+            }));
         }
 
         @Override
         public Mono<Void> close() {
             closed.add(id);
-            return Mono.empty();
+            return transport.close();
         }
     }
 }

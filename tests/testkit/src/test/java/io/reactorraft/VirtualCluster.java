@@ -61,7 +61,7 @@ final class VirtualCluster {
         }
     }
 
-    private void giveDisk(String id, MemoryLog log) {
+    void giveDisk(String id, MemoryLog log) {
         logs.put(id, log);
         snapshots.put(id, new MemorySnapshots(log).ofNode());
     }
