@@ -161,7 +161,8 @@ class JoinRefusalsTest {
                 .toByteString()
                 .asReadOnlyByteBuffer();
         String leader = cluster.leader();
-        Told<ByteBuffer> answer = Told.of(cluster.network.request("n4", cluster.member(leader).address(), forged));
+        Told<ByteBuffer> answer =
+                Told.of(cluster.network.request("n4", cluster.member(leader).address(), forged));
         cluster.pass(Duration.ofMillis(20)); // before the real one asks again
         assertThat(ForwardReply.parseFrom(answer.value()).getReason()).contains("with another disk");
         cluster.pass(SECOND.multipliedBy(5));

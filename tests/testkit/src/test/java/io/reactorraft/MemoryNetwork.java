@@ -469,7 +469,9 @@ final class MemoryNetwork {
                         .request(groupId, other == null ? called : other.address, body)
                         .onErrorResume(NotSentException.class, notSent -> {
                             Ear there = earsByAddress.get(called);
-                            return there != null && there.isInGrace(id, notSent) ? there.request(body) : Mono.error(notSent);
+                            return there != null && there.isInGrace(id, notSent)
+                                    ? there.request(body)
+                                    : Mono.error(notSent);
                         })
                         .flatMap(reply -> arriving(id, reply));
             }));
