@@ -1,8 +1,10 @@
 package io.reactorraft.server.access;
 
-import com.google.protobuf.ByteString;
-import io.reactorraft.coordination.store.Digest;
 import io.reactorraft.server.EnumNames;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 
 /**
  * Somebody who was let in.
@@ -15,20 +17,26 @@ public record Caller(String name, Role role, long id) {
     /** Where nobody has to show a token. */
     static final Caller ANYBODY = new Caller("somebody without a token", Role.ADMIN, 0);
 
-    private static final int BY_NAME = 200;
-    private static final int BY_TOKEN = 201;
+    private static final byte BY_NAME = 1;
+    private static final byte BY_TOKEN = 2;
 
     /** Tokens with the same name are one caller, so a token can be replaced while its sessions live. */
     public Caller(String name, Role role) {
-        this(name, role, id(BY_NAME, ByteString.copyFromUtf8(name)));
+        this(name, role, id(BY_NAME, name.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** A token without a name stays the same caller when its line moves. */
     static Caller unnamed(Role role, int line, byte[] tokenHash) {
-        return new Caller(EnumNames.of(role) + " of line " + line, role, id(BY_TOKEN, ByteString.copyFrom(tokenHash)));
+        return new Caller(EnumNames.of(role) + " of line " + line, role, id(BY_TOKEN, tokenHash));
     }
 
-    private static long id(int domain, ByteString of) {
-        return Digest.of(domain).add(of).value() | 1; // never 0
+    private static long id(byte domain, byte[] of) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(domain);
+            return ByteBuffer.wrap(digest.digest(of)).getLong() | 1; // never 0
+        } catch (NoSuchAlgorithmException impossible) { // every JDK has it
+            throw new IllegalStateException(impossible);
+        }
     }
 }
