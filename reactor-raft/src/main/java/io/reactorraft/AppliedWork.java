@@ -12,10 +12,10 @@ import reactor.core.publisher.Mono;
  * may be due. Apply thread; the loop does what touches the core.
  */
 final class AppliedWork implements ApplyListener {
-    private final NodeParts<?, ?> parts;
+    private final NodeComponents<?, ?> parts;
     private final LeaseKeeping leases;
 
-    AppliedWork(NodeParts<?, ?> parts, LeaseKeeping leases) {
+    AppliedWork(NodeComponents<?, ?> parts, LeaseKeeping leases) {
         this.parts = parts;
         this.leases = leases;
     }

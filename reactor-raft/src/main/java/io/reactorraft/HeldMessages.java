@@ -47,7 +47,7 @@ final class HeldMessages {
     private boolean isAnswerAwaited;
     private boolean isAnswerLate;
 
-    HeldMessages(NodeParts<?, ?> parts, MessageFilter filter, LogQueue log) {
+    HeldMessages(NodeComponents<?, ?> parts, MessageFilter filter, LogQueue log) {
         this.node = parts.node();
         this.members = parts.directory();
         this.status = parts.status();

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Decides when this leader hands leadership over, and to which voter (thesis §3.10). A leader hands over
  *
  * <ul>
- *   <li>because it is not fit to lead ({@link NodeHealth}), as decided here once a tick;
+ *   <li>because it is not fit to lead ({@link NodeFitness}), as decided here once a tick;
  *   <li>because it has lost its vote. If all voters are new, none could take over before;
  *   <li>because its node stops, or a follower's disk has lost entries: {@link #toAnyVoter};
  *   <li>because somebody names the next leader, or it is to lose its own vote ({@link MembershipPlan}): {@link #to}.
@@ -39,7 +39,7 @@ final class LeadershipHandover {
 
     private final NodeContext node;
     private final MemberDirectory members;
-    private final NodeHealth health;
+    private final NodeFitness health;
     private final List<String> heirs = new ArrayList<>(); // to whom leadership was handed, the latest last
     private List<Alarm> warnedOf = List.of();
     private @Nullable Long handedOverNanos;
@@ -47,7 +47,7 @@ final class LeadershipHandover {
     private int handoversWhileStalled;
     private boolean silent;
 
-    LeadershipHandover(NodeContext node, MemberDirectory members, NodeHealth health) {
+    LeadershipHandover(NodeContext node, MemberDirectory members, NodeFitness health) {
         this.node = node;
         this.members = members;
         this.health = health;

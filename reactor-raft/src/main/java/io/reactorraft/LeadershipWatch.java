@@ -21,14 +21,14 @@ final class LeadershipWatch implements RunLoop.Turn {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipWatch.class);
 
     private final NodeContext node;
-    private final NodeParts<?, ?> parts;
+    private final NodeComponents<?, ?> parts;
     private long term;
     private RaftRole role = RaftRole.FOLLOWER;
     private String leaderId = "";
     private long caughtUpAt;
     private long ledTerm;
 
-    LeadershipWatch(NodeParts<?, ?> parts) {
+    LeadershipWatch(NodeComponents<?, ?> parts) {
         this.node = parts.node();
         this.parts = parts;
     }

@@ -9,18 +9,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The node behind the API. Each method hands its call to the part of the node ({@link NodeParts}) that does the work. {@link
+ * The node behind the API. Each method hands its call to the part of the node ({@link NodeComponents}) that does the work. {@link
  * NodeStart} says how the node starts, and {@link NodeStop} how it ends.
  */
 final class LocalNode<C, R> implements RaftNode<C, R> {
     private final NodeContext node;
-    private final NodeParts<C, R> parts;
+    private final NodeComponents<C, R> parts;
     private final RaftPart<?, C, R> own;
     private final ErrorWatch errors = new ErrorWatch();
 
     LocalNode(NodeSettings settings, NodeServices services, Machines<C, R> machines, NodeThreads threads) {
         this.node = NodeContext.of(settings, errors.around(services), errors.around(threads));
-        this.parts = NodeParts.of(node, machines);
+        this.parts = NodeComponents.of(node, machines);
         this.own = LocalPart.ofApplication(parts);
         errors.tell(node.lifecycle()::fail);
         NodeStop.connect(parts);

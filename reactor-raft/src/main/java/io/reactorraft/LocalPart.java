@@ -16,7 +16,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     private final S state;
     private final Proposer<C, R> proposer;
 
-    private LocalPart(NodeParts<?, ?> parts, S state, Proposer<C, R> proposer) {
+    private LocalPart(NodeComponents<?, ?> parts, S state, Proposer<C, R> proposer) {
         this.node = parts.node();
         this.reader = parts.reader();
         this.lastWork = parts.lastWork();
@@ -25,7 +25,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     }
 
     /** The application's own state. */
-    static <C, R> RaftPart<?, C, R> ofApplication(NodeParts<C, R> parts) {
+    static <C, R> RaftPart<?, C, R> ofApplication(NodeComponents<C, R> parts) {
         StateMachine<?, ?> state = parts.applier().machines().own().state();
         @SuppressWarnings("unchecked") // the node has these types from it
         StateMachine<C, R> own = (StateMachine<C, R>) state;
@@ -34,7 +34,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
 
     /** The part whose state machine is of this type. */
     @SuppressWarnings("unchecked") // the class says what its commands are, and the proposal names the part
-    static <S extends StateMachine<C, R>, C, R> RaftPart<S, C, R> of(NodeParts<?, ?> parts, Class<S> type) {
+    static <S extends StateMachine<C, R>, C, R> RaftPart<S, C, R> of(NodeComponents<?, ?> parts, Class<S> type) {
         List<PartState> found = parts.applier().machines().parts().stream()
                 .filter(part -> type.isInstance(part.machine().state()))
                 .toList();

@@ -9,12 +9,12 @@ import reactor.core.Disposable;
  */
 final class LoopStart {
     private final NodeContext node;
-    private final NodeParts<?, ?> parts;
+    private final NodeComponents<?, ?> parts;
     private final NodeRecovery recovery;
     private final Disposable.Composite running;
 
     /** What has to end with the node is added to {@code running}. */
-    LoopStart(NodeParts<?, ?> parts, NodeRecovery recovery, Disposable.Composite running) {
+    LoopStart(NodeComponents<?, ?> parts, NodeRecovery recovery, Disposable.Composite running) {
         this.node = parts.node();
         this.parts = parts;
         this.recovery = recovery;

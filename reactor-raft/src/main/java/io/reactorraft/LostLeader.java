@@ -35,13 +35,13 @@ final class LostLeader {
 
     private final NodeContext node;
     private final MemberDirectory members;
-    private final NodeHealth health;
+    private final NodeFitness health;
     private volatile long heardNanos;
     private volatile boolean hasLongLease;
     private boolean silent;
     private long episode;
 
-    LostLeader(NodeContext node, MemberDirectory members, NodeHealth health) {
+    LostLeader(NodeContext node, MemberDirectory members, NodeFitness health) {
         this.node = node;
         this.members = members;
         this.health = health;

@@ -6,12 +6,12 @@ import io.reactorraft.proto.Message;
 final class MessageFilter {
     private final String selfId;
     private final NodeStatus status;
-    private final NodeHealth health;
+    private final NodeFitness health;
     private final LeadershipHandover handover;
     private final PeerWatch peers;
     private final Configurations configurations;
 
-    MessageFilter(NodeParts<?, ?> parts) {
+    MessageFilter(NodeComponents<?, ?> parts) {
         this.selfId = parts.node().settings().id();
         this.status = parts.status();
         this.health = parts.health();

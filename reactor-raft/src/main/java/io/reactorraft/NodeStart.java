@@ -20,14 +20,14 @@ import reactor.core.publisher.Mono;
  */
 final class NodeStart<C, R> implements Disposable {
     private final NodeContext node;
-    private final NodeParts<C, R> parts;
+    private final NodeComponents<C, R> parts;
     private final NodeRecovery recovery;
     private final Ticker ticker;
     private final Disposable.Composite running = Disposables.composite();
     private volatile boolean searches;
     private @Nullable TickWork ticks; // on the loop's thread
 
-    NodeStart(NodeParts<C, R> parts) {
+    NodeStart(NodeComponents<C, R> parts) {
         this.node = parts.node();
         this.parts = parts;
         this.recovery = new NodeRecovery(

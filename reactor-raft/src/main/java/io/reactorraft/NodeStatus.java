@@ -28,7 +28,7 @@ final class NodeStatus implements RunLoop.Turn {
     private final MemberDirectory members;
     private final LeadershipBroadcaster leadership;
     private final Applier<?, ?> applier;
-    private final NodeHealth health;
+    private final NodeFitness health;
     private final GroupClock clock;
     private final PeerView view;
     private final KnownRules rules;
@@ -53,7 +53,7 @@ final class NodeStatus implements RunLoop.Turn {
             MemberDirectory members,
             LeadershipBroadcaster leadership,
             Applier<?, ?> applier,
-            NodeHealth health,
+            NodeFitness health,
             GroupClock clock) {
         this.node = node;
         this.members = members;

@@ -19,17 +19,17 @@ final class NodeStop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStop.class);
 
     private final NodeContext node;
-    private final NodeParts<?, ?> parts;
+    private final NodeComponents<?, ?> parts;
     private final NodeStart<?, ?> start;
 
     /** Has the node's life cycle start it and end it. */
-    static <C, R> void connect(NodeParts<C, R> parts) {
+    static <C, R> void connect(NodeComponents<C, R> parts) {
         NodeStart<C, R> start = new NodeStart<>(parts);
         NodeStop stop = new NodeStop(parts, start);
         parts.node().lifecycle().connect(Mono.defer(start::run), Mono.defer(stop::run));
     }
 
-    NodeStop(NodeParts<?, ?> parts, NodeStart<?, ?> start) {
+    NodeStop(NodeComponents<?, ?> parts, NodeStart<?, ?> start) {
         this.node = parts.node();
         this.parts = parts;
         this.start = start;

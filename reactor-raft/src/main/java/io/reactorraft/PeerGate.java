@@ -24,7 +24,7 @@ final class PeerGate implements Transport.Receiver {
     private final SnapshotTransfers transfers;
     private final PeerRequests<?> requests;
 
-    PeerGate(NodeParts<?, ?> parts, MessageFilter filter, LostLeader lostLeader, PeerRequests<?> requests) {
+    PeerGate(NodeComponents<?, ?> parts, MessageFilter filter, LostLeader lostLeader, PeerRequests<?> requests) {
         this.node = parts.node();
         this.peers = parts.peers();
         this.transfers = parts.snapshots().transfers();

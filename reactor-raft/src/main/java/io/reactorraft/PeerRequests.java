@@ -15,11 +15,11 @@ import reactor.core.publisher.Mono;
 /** Answers the requests of other members, mostly because this node leads, and never passes them on. */
 final class PeerRequests<R> {
     private final NodeContext node;
-    private final NodeParts<?, R> parts;
+    private final NodeComponents<?, R> parts;
     private final ForwardedProposals<R> proposals;
     private final NodeRecovery recovery;
 
-    PeerRequests(NodeParts<?, R> parts, NodeRecovery recovery) {
+    PeerRequests(NodeComponents<?, R> parts, NodeRecovery recovery) {
         this.node = parts.node();
         this.parts = parts;
         this.proposals = new ForwardedProposals<>(node, parts.proposals());

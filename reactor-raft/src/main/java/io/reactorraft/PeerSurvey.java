@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerSurvey implements RunLoop.Turn {
     private final NodeContext node;
-    private final NodeParts<?, ?> parts;
+    private final NodeComponents<?, ?> parts;
     private final NodeStatus status;
     private final long pauseNanos;
     private @Nullable Leadership surveyedUnder;
@@ -27,7 +27,7 @@ final class PeerSurvey implements RunLoop.Turn {
     private String askedUnder = "";
     private boolean led;
 
-    PeerSurvey(NodeParts<?, ?> parts) {
+    PeerSurvey(NodeComponents<?, ?> parts) {
         this.node = parts.node();
         this.parts = parts;
         this.status = parts.status();

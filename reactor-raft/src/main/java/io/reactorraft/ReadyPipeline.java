@@ -33,7 +33,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final SnapshotTaker snapshots;
     private final PendingReads reads;
 
-    ReadyPipeline(NodeParts<?, ?> parts, HeldMessages messages, LogQueue log) {
+    ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log) {
         this.node = parts.node();
         this.applier = parts.applier();
         this.snapshots = parts.snapshots();

@@ -11,7 +11,7 @@ import io.reactorraft.core.RawNode;
  * thread.
  */
 final class TickWork implements RunLoop.Turn {
-    private final NodeParts<?, ?> parts;
+    private final NodeComponents<?, ?> parts;
     private final Ticker ticker;
     private final LeaseKeeping leases;
     private final LogQueue log;
@@ -20,7 +20,7 @@ final class TickWork implements RunLoop.Turn {
     private final SettingsAgreement agreement;
 
     TickWork(
-            NodeParts<?, ?> parts,
+            NodeComponents<?, ?> parts,
             Ticker ticker,
             LeaseKeeping leases,
             LogQueue log,

@@ -6,7 +6,7 @@
  * <pre>
  * A node, its start and its end
  *   LocalNode              the node behind the API: hands each call to the part that does the work
- *   NodeParts              the parts of a node, and how they are connected
+ *   NodeComponents              the parts of a node, and how they are connected
  *   NodeContext            what every part works with
  *   NodeSettings           the configuration of a node
  *   NodeServices           its transport, log, snapshots, metrics and tracing
@@ -106,9 +106,9 @@
  *   LeadershipWatch        notices that the leader, the term or the role has changed
  *   LeadershipBroadcaster  shows that to subscribers
  *   LeaderWork             runs an application's work while this node leads
- *   NodeHealth             whether the node is fit to lead; its alarms
+ *   NodeFitness             whether the node is fit to lead; its alarms
  *   LeadershipHandover     when a leader hands over, and to whom
- *   LeadershipTransfer     asks the leader to hand over to a named member
+ *   TransferRequests     asks the leader to hand over to a named member
  *   LostLeader             has a follower forget a leader that is gone or silent
  *
  * What people, peers and metrics see

@@ -55,7 +55,7 @@ final class ConfChanges {
     }
 
     /** What the change makes of the configuration in force. */
-    static Membership.Change apply(ConfChangeV2 change, Membership membership) throws InvalidChangeException {
+    static ConfChanger.Change apply(ConfChangeV2 change, ConfChanger membership) throws InvalidChangeException {
         ConfChangeTransition transition = change.getTransition();
         boolean automatic = transition == ConfChangeTransition.TRANSITION_AUTO;
         if (automatic && change.getChangesCount() == 0) {

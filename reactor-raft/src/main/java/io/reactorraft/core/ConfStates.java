@@ -27,12 +27,12 @@ public final class ConfStates {
     public static @Nullable ConfState after(ConfState before, ConfChangeV2 change) {
         ProgressTracker scratch = new ProgressTracker(1, 1);
         try {
-            scratch.switchTo(Membership.restore(scratch, 0, before));
+            scratch.switchTo(ConfChanger.restore(scratch, 0, before));
         } catch (InvalidChangeException contradictory) {
             throw new IllegalArgumentException("the configuration is not valid: " + contradictory.getMessage());
         }
         try {
-            return ConfChanges.apply(change, new Membership(scratch, 0))
+            return ConfChanges.apply(change, new ConfChanger(scratch, 0))
                     .configuration()
                     .toConfState();
         } catch (InvalidChangeException impossible) {

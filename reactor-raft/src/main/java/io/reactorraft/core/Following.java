@@ -118,9 +118,9 @@ final class Following {
             log.commitTo(snapshot.getIndex());
             return acknowledge(message, log.commit());
         }
-        Membership.Change restored;
+        ConfChanger.Change restored;
         try {
-            restored = Membership.restore(tracker, snapshot.getIndex(), snapshot.getConfState());
+            restored = ConfChanger.restore(tracker, snapshot.getIndex(), snapshot.getConfState());
         } catch (InvalidChangeException contradictory) {
             return StepOutcome.REFUSED;
         }

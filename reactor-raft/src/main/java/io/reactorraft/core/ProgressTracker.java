@@ -48,7 +48,7 @@ final class ProgressTracker {
     }
 
     /** Puts a changed configuration in force. */
-    void switchTo(Membership.Change change) {
+    void switchTo(ConfChanger.Change change) {
         configuration = change.configuration();
         progress = new TreeMap<>(change.progress());
     }

@@ -71,7 +71,7 @@ public final class RawNode {
         log.begin(config.termStarts);
         ProgressTracker tracker = new ProgressTracker(config.maxInflightMessages, config.maxInflightBytes);
         try {
-            tracker.switchTo(Membership.restore(tracker, log.lastIndex(), confState));
+            tracker.switchTo(ConfChanger.restore(tracker, log.lastIndex(), confState));
         } catch (InvalidChangeException contradictory) {
             throw new IllegalArgumentException("the configuration is not valid: " + contradictory.getMessage());
         }

@@ -15,8 +15,8 @@ class NodeStopTest {
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final MemoryNetwork network = new MemoryNetwork(time);
     private final MemoryLog log = new MemoryLog(time, "n1");
-    private final NodeParts<String, Long> parts =
-            NodeParts.of(TestContext.of(time, network, log), Machines.of(new VirtualCluster.Journal("n1")));
+    private final NodeComponents<String, Long> parts =
+            NodeComponents.of(TestContext.of(time, network, log), Machines.of(new VirtualCluster.Journal("n1")));
     private final NodeStop stop = new NodeStop(parts, new NodeStart<>(parts));
     private final List<String> steps = new ArrayList<>();
 

@@ -15,14 +15,14 @@ import reactor.core.scheduler.Schedulers;
 
 class TaskWatchdogTest {
 
-    private static final long LIMIT = NodeHealth.SUBSCRIBER_LIMIT.toNanos();
+    private static final long LIMIT = NodeFitness.SUBSCRIBER_LIMIT.toNanos();
 
     @Test
     void aSubscriberThatBlocksIsNoticedAndOneThatIsOnlyBusyIsNot() throws InterruptedException {
         Scheduler scheduler = Schedulers.newSingle("watched", true);
         SerialQueue signals = new SerialQueue(scheduler);
         TaskWatchdog watchdog =
-                new TaskWatchdog(signals, NodeHealth.SUBSCRIBER_LIMIT, () -> "default/n1: a subscriber");
+                new TaskWatchdog(signals, NodeFitness.SUBSCRIBER_LIMIT, () -> "default/n1: a subscriber");
         CountDownLatch blocked = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);

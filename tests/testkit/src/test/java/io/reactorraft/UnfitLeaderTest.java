@@ -18,7 +18,7 @@ class UnfitLeaderTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final NodeContext node = TestContext.of(VirtualTimeScheduler.create());
-    private final NodeHealth health = new NodeHealth(node);
+    private final NodeFitness health = new NodeFitness(node);
     private final LeadershipHandover handover =
             new LeadershipHandover(node, new MemberDirectory(node.settings().self()), health);
 

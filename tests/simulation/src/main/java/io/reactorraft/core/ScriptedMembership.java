@@ -21,7 +21,7 @@ public final class ScriptedMembership {
     private long lastIndex;
 
     private interface Step {
-        Membership.Change make(Membership membership) throws InvalidChangeException;
+        ConfChanger.Change make(ConfChanger membership) throws InvalidChangeException;
     }
 
     /** A change of at most one voter. */
@@ -36,12 +36,12 @@ public final class ScriptedMembership {
 
     /** Out of it. */
     public Optional<String> leaveJoint() {
-        return make(Membership::leaveJoint);
+        return make(ConfChanger::leaveJoint);
     }
 
     private Optional<String> make(Step step) {
         try {
-            tracker.switchTo(step.make(new Membership(tracker, lastIndex)));
+            tracker.switchTo(step.make(new ConfChanger(tracker, lastIndex)));
             return Optional.empty();
         } catch (InvalidChangeException e) {
             return Optional.ofNullable(e.getMessage());

@@ -21,18 +21,18 @@ import java.util.SplittableRandom;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-class MembershipTest {
+class ConfChangerTest {
 
     private static final long LAST_INDEX = 9;
 
     private final ProgressTracker tracker = new ProgressTracker(10, 0);
 
-    private Membership membership() {
-        return new Membership(tracker, LAST_INDEX);
+    private ConfChanger membership() {
+        return new ConfChanger(tracker, LAST_INDEX);
     }
 
     private void restore(List<String> voters, List<String> learners) throws InvalidChangeException {
-        tracker.switchTo(Membership.restore(
+        tracker.switchTo(ConfChanger.restore(
                 tracker,
                 LAST_INDEX,
                 ConfState.newBuilder()
@@ -161,12 +161,12 @@ class MembershipTest {
                 .addLearners("n2")
                 .build();
         assertThatExceptionOfType(InvalidChangeException.class)
-                .isThrownBy(() -> Membership.restore(tracker, 1, both))
+                .isThrownBy(() -> ConfChanger.restore(tracker, 1, both))
                 .withMessageContaining("contradicts itself");
         ConfState leavesNothing =
                 ConfState.newBuilder().addVoters("n1").setAutoLeave(true).build();
         assertThatExceptionOfType(InvalidChangeException.class)
-                .isThrownBy(() -> Membership.restore(tracker, 1, leavesNothing))
+                .isThrownBy(() -> ConfChanger.restore(tracker, 1, leavesNothing))
                 .withMessageContaining("contradicts itself");
     }
 
@@ -184,14 +184,14 @@ class MembershipTest {
                 }
                 checkSound(seed);
                 ConfState state = tracker.configuration().toConfState();
-                assertThat(Membership.restore(tracker, 1, state).configuration())
+                assertThat(ConfChanger.restore(tracker, 1, state).configuration())
                         .as("seed %s", seed)
                         .isEqualTo(tracker.configuration());
             }
         }
     }
 
-    private Membership.Change anyChange(SplittableRandom random) throws InvalidChangeException {
+    private ConfChanger.Change anyChange(SplittableRandom random) throws InvalidChangeException {
         List<ConfChangeSingle> changes = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {
             ConfChangeType type = Objects.requireNonNull(ConfChangeType.forNumber(random.nextInt(4)));

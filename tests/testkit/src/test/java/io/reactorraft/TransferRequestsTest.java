@@ -11,7 +11,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Handing leadership over, and what leader-only work sees of it, on whole nodes over virtual time. */
-class LeadershipTransferTest {
+class TransferRequestsTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 

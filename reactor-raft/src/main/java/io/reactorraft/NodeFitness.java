@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads.</b> Loop only, but for {@link #mayCampaign} and {@link #mayVote}.
  */
-final class NodeHealth {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeHealth.class);
+final class NodeFitness {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeFitness.class);
 
     /** A subscriber that has not returned by then blocks the thread that signals. */
     static final Duration SUBSCRIBER_LIMIT = Duration.ofSeconds(5);
@@ -41,7 +41,7 @@ final class NodeHealth {
     private volatile boolean stalled;
     private volatile boolean full;
 
-    NodeHealth(NodeContext node) {
+    NodeFitness(NodeContext node) {
         this.node = node;
         this.electionTimeoutNanos = node.config().electionTimeout().toNanos();
         this.subscribers = new TaskWatchdog(

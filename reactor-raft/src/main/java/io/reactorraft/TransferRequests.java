@@ -9,13 +9,13 @@ import reactor.core.publisher.SynchronousSink;
  * Carries out {@link RaftNode#transferLeadership}: asks the leader, which may be another member, and waits until the named
  * member is seen to lead. {@link LeadershipHandover} does the leader's part. Any thread.
  */
-final class LeadershipTransfer {
+final class TransferRequests {
     private final NodeContext node;
     private final MemberDirectory members;
     private final LeadershipBroadcaster leadership;
     private final LeadershipHandover handover;
 
-    LeadershipTransfer(
+    TransferRequests(
             NodeContext node, MemberDirectory members, LeadershipBroadcaster leadership, LeadershipHandover handover) {
         this.node = node;
         this.members = members;

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * <p>A simple change moves at most one voter, so that any majority before it and any majority after it have a member in
  * common. Everything else passes through a joint configuration, in which both majorities must agree.
  */
-final class Membership {
+final class ConfChanger {
 
     /** What a change leads to: put it in force with {@link ProgressTracker#switchTo}. */
     record Change(Configuration configuration, SortedMap<String, Progress> progress) {}
@@ -29,7 +29,7 @@ final class Membership {
     private final long lastIndex;
 
     /** {@code lastIndex}: of the log, where the probing of new members begins. */
-    Membership(ProgressTracker tracker, long lastIndex) {
+    ConfChanger(ProgressTracker tracker, long lastIndex) {
         this.tracker = tracker;
         this.lastIndex = lastIndex;
     }
@@ -81,7 +81,7 @@ final class Membership {
         addAll(members, ConfChangeType.ADD_VOTER, state.getVotersList());
         addAll(members, ConfChangeType.ADD_LEARNER, state.getLearnersList());
         addAll(members, ConfChangeType.ADD_LEARNER, state.getLearnersNextList());
-        Membership membership = new Membership(scratch, lastIndex);
+        ConfChanger membership = new ConfChanger(scratch, lastIndex);
         if (state.getVotersOutgoingCount() == 0) {
             for (ConfChangeSingle member : members) {
                 scratch.switchTo(membership.simple(List.of(member)));

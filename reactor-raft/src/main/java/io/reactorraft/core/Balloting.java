@@ -6,7 +6,7 @@ import io.reactorraft.proto.MessageType;
 import io.reactorraft.quorum.VoteResult;
 
 /** Votes: asking for them, giving them, counting them (§5.2, §5.4.1, thesis §9.6). It decides no role. */
-final class Election {
+final class Balloting {
 
     /** Why a node campaigns. */
     enum Campaign {
@@ -30,7 +30,7 @@ final class Election {
     private final Outbox outbox;
     private final OtherHistories histories;
 
-    Election(CoreConfig config, RaftCore core) {
+    Balloting(CoreConfig config, RaftCore core) {
         this.config = config;
         node = core.node;
         log = core.log;

@@ -4,7 +4,7 @@ package io.reactorraft;
  * The parts of a node that exist from its construction to its end, and how they are connected. Requests may reach them
  * before the log is recovered, and wait there. {@link LoopStart} adds the parts that need the core.
  */
-record NodeParts<C, R>(
+record NodeComponents<C, R>(
         NodeContext node,
         MemberDirectory directory,
         Configurations configurations,
@@ -17,15 +17,15 @@ record NodeParts<C, R>(
         SnapshotTaker snapshots,
         PendingReads reads,
         Reader reader,
-        NodeHealth health,
+        NodeFitness health,
         LeadershipHandover handover,
-        LeadershipTransfer transfer,
+        TransferRequests transfer,
         NodeStatus status,
         PeerWatch peers,
         GroupMembers members,
         LastWork lastWork) {
 
-    static <C, R> NodeParts<C, R> of(NodeContext node, Machines<C, R> machines) {
+    static <C, R> NodeComponents<C, R> of(NodeContext node, Machines<C, R> machines) {
         MemberDirectory directory = new MemberDirectory(node.settings().self());
         Configurations configurations = new Configurations(node, directory);
         LeadershipBroadcaster leadership = new LeadershipBroadcaster(node.groupId(), node.signals());
@@ -36,11 +36,11 @@ record NodeParts<C, R>(
                 () -> applier.view().timeMillis());
         PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock);
         PendingReads reads = new PendingReads(node, directory, applier);
-        NodeHealth health = new NodeHealth(node);
+        NodeFitness health = new NodeFitness(node);
         LeadershipHandover handover = new LeadershipHandover(node, directory, health);
         NodeStatus status = new NodeStatus(node, directory, leadership, applier, health, clock);
         PeerWatch peers = new PeerWatch(node, directory, configurations, status, handover);
-        return new NodeParts<>(
+        return new NodeComponents<>(
                 node,
                 directory,
                 configurations,
@@ -55,7 +55,7 @@ record NodeParts<C, R>(
                 new Reader(node, applier, reads),
                 health,
                 handover,
-                new LeadershipTransfer(node, directory, leadership, handover),
+                new TransferRequests(node, directory, leadership, handover),
                 status,
                 peers,
                 new GroupMembers(node, directory, leadership, peers, proposals, handover),
