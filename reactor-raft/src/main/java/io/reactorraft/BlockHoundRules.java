@@ -1,5 +1,7 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.threads.NodeCrew;
+import io.reactorraft.internal.threads.NodeThread;
 import reactor.blockhound.BlockHound;
 import reactor.blockhound.integration.BlockHoundIntegration;
 

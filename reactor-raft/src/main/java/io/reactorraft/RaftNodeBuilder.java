@@ -1,5 +1,9 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.bootstrap.Founding;
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.node.NodeFactory;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.SnapshotStore;

@@ -3,6 +3,7 @@ package io.reactorraft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.replicated.SharedSettings;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

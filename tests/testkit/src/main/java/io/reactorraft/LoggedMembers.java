@@ -2,6 +2,8 @@ package io.reactorraft;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.internal.apply.EntryApplication;
+import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;

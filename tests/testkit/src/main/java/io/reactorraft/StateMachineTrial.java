@@ -1,5 +1,12 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.apply.Restoration;
+import io.reactorraft.internal.apply.SnapshotDelivery;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.state.StateMachineUse;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.internal.threads.TaskWorker;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.RuntimeState;

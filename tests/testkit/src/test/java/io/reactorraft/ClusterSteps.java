@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Set;
 
 /** What many tests do to a {@link VirtualCluster}, or ask of it. */
-final class ClusterSteps {
+public final class ClusterSteps {
     private ClusterSteps() {}
 
     /** Writes "w0", "w1" and so on at this node, each after the one before was acknowledged. */
-    static List<String> write(VirtualCluster cluster, String id, int from, int to) {
+    public static List<String> write(VirtualCluster cluster, String id, int from, int to) {
         List<String> written = new ArrayList<>();
         for (int i = from; i < to; i++) {
             Told<Applied<Long>> told = Told.of(cluster.node(id).propose("w" + i));
@@ -26,7 +26,7 @@ final class ClusterSteps {
     }
 
     /** Stops these nodes in order, one after the other. */
-    static void stop(VirtualCluster cluster, String... ids) {
+    public static void stop(VirtualCluster cluster, String... ids) {
         for (String id : ids) {
             Told<Void> stopped = Told.of(cluster.node(id).stop());
             cluster.pass(Duration.ofSeconds(10));
@@ -35,7 +35,7 @@ final class ClusterSteps {
     }
 
     /** The voters, as this node knows them. */
-    static List<String> voters(VirtualCluster cluster, String id) {
+    public static List<String> voters(VirtualCluster cluster, String id) {
         return cluster.node(id).membership().members().stream()
                 .filter(member -> !member.learner())
                 .map(Member::id)
@@ -44,7 +44,7 @@ final class ClusterSteps {
     }
 
     /** Passes time until one of these nodes leads. A killed node may still say that it does. */
-    static String leaderOf(VirtualCluster cluster, String... ids) {
+    public static String leaderOf(VirtualCluster cluster, String... ids) {
         for (int i = 0; i < 1_000; i++) {
             for (String id : ids) {
                 if (cluster.node(id).status().leadership().leading()) {
@@ -57,14 +57,14 @@ final class ClusterSteps {
     }
 
     /** All nodes but this one, in the order of their ids. */
-    static List<String> others(VirtualCluster cluster, String id) {
+    public static List<String> others(VirtualCluster cluster, String id) {
         return cluster.nodes.keySet().stream()
                 .filter(each -> !each.equals(id))
                 .sorted()
                 .toList();
     }
 
-    static String third(VirtualCluster cluster, String one, String other) {
+    public static String third(VirtualCluster cluster, String one, String other) {
         return others(cluster, one).stream()
                 .filter(id -> !id.equals(other))
                 .findFirst()
@@ -72,7 +72,7 @@ final class ClusterSteps {
     }
 
     /** Asks all nodes to skip each entry at which one has halted, as an operator does who reads their alarms. */
-    static void skipWhereHalted(VirtualCluster cluster, String... absentVoters) {
+    public static void skipWhereHalted(VirtualCluster cluster, String... absentVoters) {
         List<RaftNode<String, Long>> all =
                 cluster.nodes.keySet().stream().sorted().map(cluster::node).toList();
         all.stream()
@@ -84,7 +84,7 @@ final class ClusterSteps {
     }
 
     /** The index that the alarm of a halted node names. */
-    static long haltedAt(Alarm halted) {
+    public static long haltedAt(Alarm halted) {
         return Long.parseLong(halted.message().replaceFirst("(?s).*?entry at index (\\d+).*", "$1"));
     }
 }

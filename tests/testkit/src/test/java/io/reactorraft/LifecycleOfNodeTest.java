@@ -3,6 +3,7 @@ package io.reactorraft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.spi.StartRefusedException;
 import java.io.IOException;

@@ -7,11 +7,11 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /** What a class says to its log. */
-final class LogLines {
+public final class LogLines {
     private LogLines() {}
 
     /** All that it says while this runs. */
-    static List<ILoggingEvent> of(Class<?> sayer, Runnable meanwhile) {
+    public static List<ILoggingEvent> of(Class<?> sayer, Runnable meanwhile) {
         Logger logger = (Logger) LoggerFactory.getLogger(sayer);
         ListAppender<ILoggingEvent> said = new ListAppender<>();
         said.start();

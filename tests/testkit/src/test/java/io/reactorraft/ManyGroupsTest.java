@@ -1,5 +1,10 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.testkit.InMemoryDisk;

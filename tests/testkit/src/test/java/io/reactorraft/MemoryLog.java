@@ -25,7 +25,7 @@ import reactor.core.scheduler.Scheduler;
  * The log in memory of the test kit, for one group, with what a test scripts: how long the disk takes, what it refuses, and
  * what becomes of the directory. A test may look at it whether or not a node does.
  */
-final class MemoryLog implements LogStore, LogView {
+public final class MemoryLog implements LogStore, LogView {
     private static final String GROUP = "default";
 
     private final Scheduler scheduler;
@@ -50,7 +50,7 @@ final class MemoryLog implements LogStore, LogView {
     private int outstanding;
     private boolean closed;
 
-    MemoryLog(Scheduler scheduler, String nodeId) {
+    public MemoryLog(Scheduler scheduler, String nodeId) {
         this.scheduler = scheduler;
         this.nodeId = nodeId;
     }
@@ -67,27 +67,27 @@ final class MemoryLog implements LogStore, LogView {
     }
 
     /** The disk answers nothing from now on. */
-    void stall() {
+    public void stall() {
         disk.hold();
     }
 
     /** The disk answers again, what it had not answered first. */
-    void recover() {
+    public void recover() {
         disk.release();
     }
 
     /** How long a sync takes from now on. */
-    void syncTime(Duration time) {
+    public void syncTime(Duration time) {
         syncTime = time;
     }
 
     /** Every later append fails. */
-    void breakDisk(RuntimeException error) {
+    public void breakDisk(RuntimeException error) {
         failure = error;
     }
 
     /** No entries are taken until there is room again; terms and votes are. */
-    void fill(boolean isFull) {
+    public void fill(boolean isFull) {
         if (isFull) {
             disk.fill();
         } else {
@@ -96,18 +96,18 @@ final class MemoryLog implements LogStore, LogView {
     }
 
     /** No entries are taken for lack of this. */
-    void lacks(String what) {
+    public void lacks(String what) {
         lacks = what;
         fill(true);
     }
 
     /** The group keeps so much of a log that it shares, until all its entries may go. */
-    void holds(long bytes) {
+    public void holds(long bytes) {
         held = bytes;
     }
 
     /** Not even a mark finds room. */
-    void refuseMarks(boolean refuse) {
+    public void refuseMarks(boolean refuse) {
         marksRefused = refuse;
     }
 
@@ -117,12 +117,12 @@ final class MemoryLog implements LogStore, LogView {
     }
 
     /** What every later read waits for, or fails with. */
-    void readsAfter(Mono<Void> first) {
+    public void readsAfter(Mono<Void> first) {
         reading = first;
     }
 
     /** How long a read of more than one entry takes from now on. */
-    void rangeTime(Duration time) {
+    public void rangeTime(Duration time) {
         rangeTime = time;
     }
 
@@ -134,12 +134,12 @@ final class MemoryLog implements LogStore, LogView {
     }
 
     /** Whether entries must be read from "disk": the view answers "not now". */
-    void forgetEntries(boolean forget) {
+    public void forgetEntries(boolean forget) {
         forgetful = forget;
     }
 
     /** No entry may be larger. */
-    void holdAtMost(long bytes) {
+    public void holdAtMost(long bytes) {
         maxEntryBytes = bytes;
     }
 
@@ -154,14 +154,14 @@ final class MemoryLog implements LogStore, LogView {
     }
 
     /** The process dies: syncs under way never complete, and their entries are lost. What was written stays, synced or not. */
-    void crash() {
+    public void crash() {
         store.close().subscribe();
         disk.losePower();
         store = openedOn(disk);
     }
 
     /** Somebody deletes the directory. */
-    void wipe() {
+    public void wipe() {
         directory = "another disk";
         claimed = null;
         disk = new InMemoryDisk();
@@ -169,7 +169,7 @@ final class MemoryLog implements LogStore, LogView {
     }
 
     /** Copies the directory; what is returned puts the copy in its place. */
-    Runnable copied() {
+    public Runnable copied() {
         List<Entry> entries =
                 Objects.requireNonNull(store.view(GROUP).entries(firstIndex(), lastIndex() + 1, Long.MAX_VALUE));
         HardState state = store.hardState(GROUP);
@@ -180,11 +180,11 @@ final class MemoryLog implements LogStore, LogView {
     }
 
     /** Damage: the log claims this, whatever it holds. */
-    void pretend(HardState state) {
+    public void pretend(HardState state) {
         claimed = state;
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 
@@ -299,7 +299,7 @@ final class MemoryLog implements LogStore, LogView {
     }
 
     /** What it was last told that it need not keep in memory. */
-    long evicted() {
+    public long evicted() {
         return evicted;
     }
 

@@ -36,7 +36,7 @@ import reactor.core.scheduler.Scheduler;
  * transport knows of its peers. Each hop takes a millisecond. Handshakes, refusals and delivery are those of the transport that the
  * contract checks.
  */
-final class MemoryNetwork {
+public final class MemoryNetwork {
     private static final Duration HOP = Duration.ofMillis(1);
 
     /** The RSocket transport answers a removed member for so long, on the connection that the member had. */
@@ -58,25 +58,25 @@ final class MemoryNetwork {
     private final Map<String, Consumer<ByteBuffer>> losing = new HashMap<>();
     private final Map<String, Transport.Refusal> refusing = new HashMap<>();
     private final Map<String, Long> namings = new HashMap<>();
-    final List<String> closed = new ArrayList<>();
+    public final List<String> closed = new ArrayList<>();
     private Predicate<Message> lost = message -> false;
     private long maxMessageBytes = Long.MAX_VALUE;
     private @Nullable String readsOnly;
     private @Nullable String failing;
     private @Nullable String hanging;
 
-    MemoryNetwork(Scheduler scheduler) {
+    public MemoryNetwork(Scheduler scheduler) {
         this.scheduler = scheduler;
         this.network = new InMemoryNetwork(scheduler, 0);
     }
 
     /** How far the node's clock is ahead; its peers, and the node itself, measure that at once. */
-    void clock(String id, Duration ahead) {
+    public void clock(String id, Duration ahead) {
         clocks.put(id, ahead);
     }
 
     /** From now on transports know what each peer says of itself. */
-    void askPeers() {
+    public void askPeers() {
         asksPeers = true;
     }
 
@@ -86,12 +86,12 @@ final class MemoryNetwork {
     }
 
     /** Such messages do not arrive. */
-    void lose(Predicate<Message> messages) {
+    public void lose(Predicate<Message> messages) {
         lost = messages;
     }
 
     /** Larger messages do not arrive, and transports say so. */
-    void carryAtMost(long bytes) {
+    public void carryAtMost(long bytes) {
         maxMessageBytes = bytes;
         lose(message -> message.getSerializedSize() > bytes);
     }
@@ -114,22 +114,22 @@ final class MemoryNetwork {
     }
 
     /** Nobody who calls this address gets an answer. */
-    void hide(String address) {
+    public void hide(String address) {
         hidden.add(address);
     }
 
     /** Whoever calls the address is answered again. */
-    void show(String address) {
+    public void show(String address) {
         hidden.remove(address);
     }
 
     /** Another node answers at this address. */
-    void answers(String address, String id) {
+    public void answers(String address, String id) {
         answering.put(address, id);
     }
 
     /** Who asks something of the address is refused; null: no more. */
-    void refuses(String address, Transport.@Nullable Refusal refusal) {
+    public void refuses(String address, Transport.@Nullable Refusal refusal) {
         if (refusal == null) {
             refusing.remove(address);
         } else {
@@ -138,32 +138,32 @@ final class MemoryNetwork {
     }
 
     /** How often the node has said who its peers are. */
-    long namings(String id) {
+    public long namings(String id) {
         return namings.getOrDefault(id, 0L);
     }
 
     /** Requests to the node break off before they are answered; each is shown. */
-    void loseAnswers(String id, Consumer<ByteBuffer> seen) {
+    public void loseAnswers(String id, Consumer<ByteBuffer> seen) {
         losing.put(id, seen);
     }
 
     /** Requests are answered again. */
-    void answerAgain() {
+    public void answerAgain() {
         losing.clear();
     }
 
     /** As if its sender had sent it. */
-    void deliver(Message message) {
+    public void deliver(Message message) {
         Objects.requireNonNull(receivers.get(message.getTo())).receive(message);
     }
 
     /** As if the node had asked it. */
-    Mono<ByteBuffer> request(String id, String address, ByteBuffer body) {
+    public Mono<ByteBuffer> request(String id, String address, ByteBuffer body) {
         return Objects.requireNonNull(links.get(id)).request("default", address, body);
     }
 
     /** Cuts it off from everybody. */
-    void isolate(String id) {
+    public void isolate(String id) {
         cutOff.add(id);
         links.keySet().forEach(other -> cut(id, other));
     }
@@ -174,7 +174,7 @@ final class MemoryNetwork {
         }
     }
 
-    void heal() {
+    public void heal() {
         for (String id : cutOff) {
             links.keySet().stream().filter(other -> !other.equals(id)).forEach(other -> network.mend(id, other));
         }
@@ -182,42 +182,42 @@ final class MemoryNetwork {
     }
 
     /** The transport of the node takes the peer's process for gone. */
-    void tellGone(String id, String peerId) {
+    public void tellGone(String id, String peerId) {
         Objects.requireNonNull(receivers.get(id)).gone(peerId);
     }
 
     /** Every transport knows this of the peer from now on. */
-    void knows(PeerStatus status) {
+    public void knows(PeerStatus status) {
         known.removeIf(each -> each.peerId().equals(status.peerId()));
         known.add(status);
     }
 
     /** Every transport reaches the peer from now on, and hears this of it. */
-    void says(String id, Standing standing) {
+    public void says(String id, Standing standing) {
         knows(new PeerStatus(id, true, Instant.EPOCH, null, null, null, Duration.ZERO, Duration.ZERO, standing));
     }
 
     /** How often transports were to ask peers where they stand. */
-    long questions() {
+    public long questions() {
         return questions;
     }
 
     /** How many pre-votes the node has asked for. */
-    long preVotesAskedBy(String id) {
+    public long preVotesAskedBy(String id) {
         return sent(id, MessageType.MSG_PRE_VOTE);
     }
 
     /** How many messages of this type the node has sent. */
-    long sent(String id, MessageType type) {
+    public long sent(String id, MessageType type) {
         return sent.getOrDefault(id + " " + type, 0L);
     }
 
     /** A peer says so to the node. */
-    void tell(String id, String peerId, Transport.Refusal refusal) {
+    public void tell(String id, String peerId, Transport.Refusal refusal) {
         Objects.requireNonNull(receivers.get(id)).refused(peerId, refusal);
     }
 
-    Transport transport(String id) {
+    public Transport transport(String id) {
         Link link = new Link(id);
         Link before = links.put(id, link);
         if (before != null) {
@@ -228,7 +228,7 @@ final class MemoryNetwork {
     }
 
     /** Nothing of this start of the node is heard any more, and it hears nothing. */
-    void kill(String id) {
+    public void kill(String id) {
         Link link = Objects.requireNonNull(links.get(id));
         link.dead = true;
         link.transport.close().subscribe();

@@ -12,7 +12,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The snapshots in memory of the test kit, on the disk of a log; a test has them wait or fail, and counts what is asked. */
-final class MemorySnapshots implements SnapshotStore {
+public final class MemorySnapshots implements SnapshotStore {
     private final MemoryLog log;
     private final List<SnapshotMetadata> saved = new ArrayList<>();
     private InMemorySnapshotStore store = new InMemorySnapshotStore();
@@ -26,7 +26,7 @@ final class MemorySnapshots implements SnapshotStore {
     private int savesCancelled;
     private int loadsCancelled;
 
-    MemorySnapshots(MemoryLog log) {
+    public MemorySnapshots(MemoryLog log) {
         this.log = log;
     }
 
@@ -42,47 +42,47 @@ final class MemorySnapshots implements SnapshotStore {
     }
 
     /** What looking for the latest one waits for, or fails with. */
-    void findsAfter(Mono<Void> first) {
+    public void findsAfter(Mono<Void> first) {
         finding = first;
     }
 
     /** What every later save waits for, or fails with. */
-    void savesAfter(Mono<Void> first) {
+    public void savesAfter(Mono<Void> first) {
         saving = first;
     }
 
     /** Whoever loads gets the first buffer and waits for the rest. */
-    void stickWhileLoading() {
+    public void stickWhileLoading() {
         loadsStuck = true;
     }
 
     /** How often one was to be saved. */
-    int tried() {
+    public int tried() {
         return tried;
     }
 
-    int savesCancelled() {
+    public int savesCancelled() {
         return savesCancelled;
     }
 
-    int loadsCancelled() {
+    public int loadsCancelled() {
         return loadsCancelled;
     }
 
     /** Whole ones that lie here, marked or not. */
-    long kept() {
+    public long kept() {
         return saved.stream()
                 .map(each -> store.load(each).then(Mono.just(true)).onErrorReturn(false))
                 .filter(lies -> Boolean.TRUE.equals(lies.block()))
                 .count();
     }
 
-    int saved() {
+    public int saved() {
         return saved.size();
     }
 
     /** What lies here is not what was saved any more. */
-    void damageAll() {
+    public void damageAll() {
         saved.forEach(store::damage);
     }
 

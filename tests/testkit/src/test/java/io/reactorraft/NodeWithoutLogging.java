@@ -1,11 +1,13 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.context.ErrorWatchTest;
+import io.reactorraft.internal.state.ElectionOnly;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** A program whose class path lacks a class of the log's and a logging framework, and which handles no error. */
-final class NodeWithoutLogging {
+public final class NodeWithoutLogging {
     private NodeWithoutLogging() {}
 
     public static void main(String[] none) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.VirtualCluster.Journal;
 import io.reactorraft.VirtualCluster.Locks;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.proto.SnapshotMetadata;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package io.reactorraft;
 import static io.reactorraft.ClusterSteps.others;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.internal.log.LogQueue;
+import io.reactorraft.internal.proposal.PendingProposals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,9 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.threads.NodeThreads;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -9,19 +13,19 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** A node alone, on real threads, over a log and a network in memory: for what virtual time cannot show. */
-final class RealNode<C, R> {
-    final Scheduler loop = Schedulers.newSingle("test-loop", true);
+public final class RealNode<C, R> {
+    public final Scheduler loop = Schedulers.newSingle("test-loop", true);
     final Scheduler apply = Schedulers.newSingle("test-apply", true);
     final Scheduler signals = Schedulers.newSingle("test-signals", true);
     final MemoryLog log = new MemoryLog(loop, "n1");
-    final RaftNode<C, R> node;
+    public final RaftNode<C, R> node;
 
-    RealNode(StateMachine<C, R> machine, RaftConfig config) {
+    public RealNode(StateMachine<C, R> machine, RaftConfig config) {
         this(machine, config, UnaryOperator.identity());
     }
 
     /** A node whose services are changed first. */
-    RealNode(StateMachine<C, R> machine, RaftConfig config, UnaryOperator<NodeServices> change) {
+    public RealNode(StateMachine<C, R> machine, RaftConfig config, UnaryOperator<NodeServices> change) {
         Member self = Member.voter("n1", "host1:7000");
         node = new LocalNode<>(
                 TestContext.settings(self, List.of(self), config),
@@ -40,7 +44,7 @@ final class RealNode<C, R> {
     }
 
     /** Quick times, and a short grace. */
-    static RaftConfig quick() {
+    public static RaftConfig quick() {
         return RaftConfig.defaults()
                 .withTimeouts(Duration.ofMillis(10), Duration.ofMillis(100))
                 .withStopGrace(Duration.ofMillis(800));

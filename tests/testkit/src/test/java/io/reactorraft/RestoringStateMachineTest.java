@@ -2,6 +2,8 @@ package io.reactorraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.state.ReplicatedState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

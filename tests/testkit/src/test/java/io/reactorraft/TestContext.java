@@ -1,5 +1,9 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Tracing;
@@ -13,11 +17,11 @@ import reactor.core.Disposables;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** What the parts of the node n1 work with when they are tested alone: services in memory, and virtual time. */
-final class TestContext {
+public final class TestContext {
     private TestContext() {}
 
     /** A member of these, or one that was in its group before. */
-    static NodeSettings settings(Member self, List<Member> members, RaftConfig config) {
+    public static NodeSettings settings(Member self, List<Member> members, RaftConfig config) {
         return new NodeSettings(
                 "test",
                 "default",
@@ -32,16 +36,16 @@ final class TestContext {
     }
 
     /** The node owns all three. What it measures goes nowhere. */
-    static NodeServices services(Transport transport, LogStore log, SnapshotStore snapshots) {
+    public static NodeServices services(Transport transport, LogStore log, SnapshotStore snapshots) {
         return new NodeServices(
                 transport, true, log, true, snapshots, true, (metric, group, peer, value) -> {}, Tracing.NONE);
     }
 
-    static NodeContext of(VirtualTimeScheduler time) {
+    public static NodeContext of(VirtualTimeScheduler time) {
         return of(time, new MemoryNetwork(time), new MemoryLog(time, "n1"));
     }
 
-    static NodeContext of(VirtualTimeScheduler time, MemoryNetwork network, MemoryLog log) {
+    public static NodeContext of(VirtualTimeScheduler time, MemoryNetwork network, MemoryLog log) {
         Member self = Member.voter("n1", "host1:7000");
         return NodeContext.of(
                 settings(self, List.of(), RaftConfig.defaults()),

@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** What a subscriber was told so far, for tests over virtual time. */
-final class Told<T> {
+public final class Told<T> {
     private @Nullable T value;
     private @Nullable Throwable error;
     private boolean done;
 
     private Told() {}
 
-    static <T> Told<T> of(Mono<T> mono) {
+    public static <T> Told<T> of(Mono<T> mono) {
         Told<T> told = new Told<>();
         mono.subscribe(
                 value -> told.value = value,
@@ -26,27 +26,27 @@ final class Told<T> {
     }
 
     /** Lets a little time pass. */
-    Told<T> after(VirtualCluster cluster) {
+    public Told<T> after(VirtualCluster cluster) {
         cluster.pass(Duration.ofMillis(100));
         return this;
     }
 
-    boolean done() {
+    public boolean done() {
         return done;
     }
 
-    boolean failed() {
+    public boolean failed() {
         return error != null;
     }
 
-    T value() {
+    public T value() {
         if (error != null) {
             throw new AssertionError("failed instead", error);
         }
         return Objects.requireNonNull(value, "nothing was told yet");
     }
 
-    Throwable error() {
+    public Throwable error() {
         return Objects.requireNonNull(error, () -> "no error was told, but " + value);
     }
 }

@@ -1,5 +1,9 @@
 package io.reactorraft;
 
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.internal.state.ElectionOnly;
+import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.spi.Metric;
@@ -24,14 +28,14 @@ import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Whole nodes, with their real runtime, on one thread and virtual time: a seed gives one run. */
-final class VirtualCluster {
-    static final RaftConfig CONFIG = RaftConfig.defaults();
+public final class VirtualCluster {
+    public static final RaftConfig CONFIG = RaftConfig.defaults();
 
-    final VirtualTimeScheduler time = VirtualTimeScheduler.create();
-    final MemoryNetwork network = new MemoryNetwork(time);
-    final Map<String, MemoryLog> logs = new HashMap<>();
+    public final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+    public final MemoryNetwork network = new MemoryNetwork(time);
+    public final Map<String, MemoryLog> logs = new HashMap<>();
     final Map<String, MemorySnapshots> snapshots = new HashMap<>();
-    final Map<String, RaftNode<String, Long>> nodes = new HashMap<>();
+    public final Map<String, RaftNode<String, Long>> nodes = new HashMap<>();
     final Map<String, Journal> machines = new HashMap<>();
     private final Map<String, AtomicBoolean> deaths = new HashMap<>();
     private final Map<String, Long> measured = new HashMap<>();
@@ -48,12 +52,12 @@ final class VirtualCluster {
     private Set<String> without = Set.of();
     private final Map<String, List<String>> joiners = new HashMap<>();
     private final Map<String, NodeSettings.Force> forced = new HashMap<>();
-    final List<String> reports = new ArrayList<>();
+    public final List<String> reports = new ArrayList<>();
     private final long seed;
     private RaftConfig config = CONFIG;
     private Tracing tracing = Tracing.NONE;
 
-    VirtualCluster(long seed, int size) {
+    public VirtualCluster(long seed, int size) {
         this.seed = seed;
         for (int i = 1; i <= size; i++) {
             members.add(Member.voter("n" + i, "host" + i + ":7000"));
@@ -61,30 +65,30 @@ final class VirtualCluster {
         }
     }
 
-    void giveDisk(String id, MemoryLog log) {
+    public void giveDisk(String id, MemoryLog log) {
         logs.put(id, log);
         snapshots.put(id, new MemorySnapshots(log).ofNode());
     }
 
-    VirtualCluster config(RaftConfig changed) {
+    public VirtualCluster config(RaftConfig changed) {
         this.config = changed;
         return this;
     }
 
-    VirtualCluster tracing(Tracing followedBy) {
+    public VirtualCluster tracing(Tracing followedBy) {
         this.tracing = followedBy;
         return this;
     }
 
     /** All nodes, started, with a leader. */
-    VirtualCluster started() {
+    public VirtualCluster started() {
         members.forEach(member -> start(member.id()));
         leader();
         return this;
     }
 
     /** Starts the node on whatever its log holds. */
-    RaftNode<String, Long> start(String id) {
+    public RaftNode<String, Long> start(String id) {
         RaftNode<String, Long> node = create(id);
         nodes.put(id, node);
         node.start().subscribe(nothing -> {}, error -> {});
@@ -92,26 +96,26 @@ final class VirtualCluster {
     }
 
     /** A node that is none of those that start the group, with an empty disk; it asks {@code seeds}. */
-    RaftNode<String, Long> join(String id, String... seeds) {
+    public RaftNode<String, Long> join(String id, String... seeds) {
         giveDisk(id, new MemoryLog(time, id + " " + logs.size()));
         joiners.put(id, List.of(seeds));
         return start(id);
     }
 
     /** A node with an empty disk that is on its list of first members, and asks {@code seeds}, too. */
-    RaftNode<String, Long> startAsking(String id, String... seeds) {
+    public RaftNode<String, Long> startAsking(String id, String... seeds) {
         joiners.put(id, List.of(seeds));
         return start(id);
     }
 
     /** One of those that started the group comes with an empty disk, and with no word of having started it. */
-    RaftNode<String, Long> joinAnew(String id, String... seeds) {
+    public RaftNode<String, Long> joinAnew(String id, String... seeds) {
         members.removeIf(member -> member.id().equals(id));
         return join(id, seeds);
     }
 
     /** Their directories are as commit 20b1e42 left them when it founded the group: each by itself, and without disks. */
-    void foundedByAnEarlierVersion(String... ids) {
+    public void foundedByAnEarlierVersion(String... ids) {
         for (String id : ids) {
             Entry first = Genesis.entry(members);
             log(id).append("default", Genesis.after(HardState.getDefaultInstance(), first), List.of(first))
@@ -121,40 +125,40 @@ final class VirtualCluster {
     }
 
     /** The list of first members that nodes are given from their next start on. */
-    void list(String... ids) {
+    public void list(String... ids) {
         members.clear();
         List.of(ids).forEach(id -> members.add(member(id)));
     }
 
     /** Nodes that are started from now on may found the group without these. */
-    void foundWithout(String... ids) {
+    public void foundWithout(String... ids) {
         without = Set.of(ids);
     }
 
     /** The process is killed: what it had not synced is lost, and nobody hears of it any more. */
-    void kill(String id) {
+    public void kill(String id) {
         Objects.requireNonNull(deaths.get(id)).set(true);
         log(id).crash();
         network.kill(id);
     }
 
     /** Every start of {@code id} is told that {@code sole} is to go on alone at this index. */
-    void force(String id, String sole, long lastIndex) {
+    public void force(String id, String sole, long lastIndex) {
         forced.put(id, new NodeSettings.Force(sole, lastIndex, reports::add));
     }
 
     /** From its next start on the node runs code that knows the rules up to this version. */
-    void upgrade(String id, int version) {
+    public void upgrade(String id, int version) {
         rules.put(id, version);
     }
 
     /** Nodes that are started from now on say that the journal is the program's first state machine. */
-    void isFirst() {
+    public void isFirst() {
         first = true;
     }
 
     /** From its next start on the node has no state machine, or has its journal again. */
-    void electOnly(String id, boolean only) {
+    public void electOnly(String id, boolean only) {
         if (only) {
             withoutStateMachine.add(id);
         } else {
@@ -170,7 +174,7 @@ final class VirtualCluster {
     }
 
     /** From its next start on the node's program has this part, in this version; 0: it has none. */
-    void part(String id, String name, int version) {
+    public void part(String id, String name, int version) {
         Map<String, Integer> versions = partVersions.computeIfAbsent(id, any -> new TreeMap<>());
         if (version == 0) {
             versions.remove(name);
@@ -191,28 +195,28 @@ final class VirtualCluster {
     }
 
     /** The state machine of a part. */
-    Journal part(String id, String name) {
+    public Journal part(String id, String name) {
         return Objects.requireNonNull(parts.get(id + " " + name));
     }
 
     /** A part of its own type. */
-    static final class Locks extends Journal {
+    public static final class Locks extends Journal {
         Locks(String id) {
             super(id);
         }
     }
 
     /** From its next start on the node is to be found at this address. */
-    void move(String id, String address) {
+    public void move(String id, String address) {
         moved.put(id, address);
     }
 
     /** Whoever answers to the id at its address, as a member. */
-    Member member(String id) {
+    public Member member(String id) {
         return Member.voter(id, moved.getOrDefault(id, "host" + id.substring(1) + ":7000"));
     }
 
-    RaftNode<String, Long> create(String id) {
+    public RaftNode<String, Long> create(String id) {
         Journal journal = new Journal(id);
         journal.version = rules.getOrDefault(id, 1);
         journal.first = first;
@@ -223,7 +227,7 @@ final class VirtualCluster {
     }
 
     /** A node with state machines of the test's own. */
-    <C, R> RaftNode<C, R> create(String id, Machines<C, R> program) {
+    public <C, R> RaftNode<C, R> create(String id, Machines<C, R> program) {
         AtomicBoolean dead = new AtomicBoolean();
         deaths.put(id, dead);
         return VirtualNode.create(
@@ -254,53 +258,53 @@ final class VirtualCluster {
                         seed * 31 + id.hashCode() + 1_000_003L * (starts.merge(id, 1, Integer::sum) - 1)));
     }
 
-    RaftNode<String, Long> node(String id) {
+    public RaftNode<String, Long> node(String id) {
         return Objects.requireNonNull(nodes.get(id));
     }
 
-    MemoryLog log(String id) {
+    public MemoryLog log(String id) {
         return Objects.requireNonNull(logs.get(id));
     }
 
-    MemorySnapshots snapshots(String id) {
+    public MemorySnapshots snapshots(String id) {
         return Objects.requireNonNull(snapshots.get(id));
     }
 
-    Journal machine(String id) {
+    public Journal machine(String id) {
         return Objects.requireNonNull(machines.get(id));
     }
 
     /** Sessions that are open, as the node measures them. */
-    long openSessions(String id) {
+    public long openSessions(String id) {
         return measured(id, Metric.SESSIONS_OPEN, null);
     }
 
     /** What the node has measured: the sum of a counter, the latest of all else. */
-    long measured(String id, Metric metric, @Nullable String peer) {
+    public long measured(String id, Metric metric, @Nullable String peer) {
         return measured.getOrDefault(id + " " + metric + " " + peer, 0L);
     }
 
-    List<String> applied(String id) {
+    public List<String> applied(String id) {
         return Objects.requireNonNull(machines.get(id)).commands;
     }
 
     /** Somebody sets the clock of the node's machine, so far ahead. */
-    void clock(String id, Duration ahead) {
+    public void clock(String id, Duration ahead) {
         clocks.put(id, ahead);
         network.clock(id, ahead);
     }
 
     /** The process stood still for so long just now, and only its clock tells. */
-    void standStill(String id, Duration duration) {
+    public void standStill(String id, Duration duration) {
         jumped.merge(id, duration.toNanos(), Long::sum);
     }
 
-    void pass(Duration duration) {
+    public void pass(Duration duration) {
         time.advanceTimeBy(duration);
     }
 
     /** Passes time until a node shows itself as leader; which one. */
-    String leader() {
+    public String leader() {
         for (int i = 0; i < 1_000; i++) {
             for (Map.Entry<String, RaftNode<String, Long>> each : nodes.entrySet()) {
                 if (each.getValue().status().leadership().leading()) {
@@ -312,7 +316,7 @@ final class VirtualCluster {
         throw new AssertionError("seed " + seed + ": no leader within 10 s");
     }
 
-    String follower() {
+    public String follower() {
         String leader = leader();
         return nodes.keySet().stream()
                 .filter(id -> !id.equals(leader))
@@ -322,24 +326,24 @@ final class VirtualCluster {
     }
 
     /** Keeps every command; answers how many there were. */
-    static class Journal implements StateMachine<String, Long> {
+    public static class Journal implements StateMachine<String, Long> {
         /** Cannot be encoded. */
-        static final String UNWRITABLE = "unwritable";
+        public static final String UNWRITABLE = "unwritable";
 
         /** Has half its effect, and then fails. */
-        static final String HALF = "half";
+        public static final String HALF = "half";
 
         /** Its result cannot be encoded. */
-        static final String WITHOUT_RESULT = "without result";
+        public static final String WITHOUT_RESULT = "without result";
 
         private static final long UNWRITABLE_RESULT = Long.MIN_VALUE;
 
         private final String id;
-        final List<String> commands = new ArrayList<>();
-        final List<Instant> times = new ArrayList<>();
-        final List<Integer> versions = new ArrayList<>();
-        final List<Instant> setBackTo = new ArrayList<>();
-        final List<Integer> begunAnew = new ArrayList<>();
+        public final List<String> commands = new ArrayList<>();
+        public final List<Instant> times = new ArrayList<>();
+        public final List<Integer> versions = new ArrayList<>();
+        public final List<Instant> setBackTo = new ArrayList<>();
+        public final List<Integer> begunAnew = new ArrayList<>();
         private int version = 1;
         private boolean first;
         private @Nullable RuntimeException unrestorable;
@@ -347,28 +351,26 @@ final class VirtualCluster {
         private @Nullable Ending ending;
         private @Nullable Throwable failure;
 
-        Journal(String id) {
+        public Journal(String id) {
             this.id = id;
         }
 
         /** How its node ended; null: it has not, or failed. */
-        @Nullable
-        Ending ending() {
+        public @Nullable Ending ending() {
             return ending;
         }
 
         /** What its node failed with; null: it has not. */
-        @Nullable
-        Throwable failure() {
+        public @Nullable Throwable failure() {
             return failure;
         }
 
         /** Null: it captures its state again. */
-        void failToCapture(@Nullable Throwable error) {
+        public void failToCapture(@Nullable Throwable error) {
             uncapturable = error;
         }
 
-        void failToRestore(RuntimeException error) {
+        public void failToRestore(RuntimeException error) {
             unrestorable = error;
         }
 

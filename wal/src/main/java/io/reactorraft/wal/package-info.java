@@ -3,7 +3,7 @@
  * and {@link io.reactorraft.wal.FileSnapshotStore}. Tools use {@link io.reactorraft.wal.LogInspection} and {@link
  * io.reactorraft.wal.SnapshotCheck}.
  *
- * The hidden classes of this package are the log itself. They share its format, so they stay together:
+ * <p>The hidden classes of this package are the log itself. They share its format, so they stay together:
  *
  * <ul>
  * <li>Opening and recovery: {@code OpenLog}, {@code LogOpening}, {@code Recovery}. {@code WalMark} and {@code RepairNote} tell a torn
@@ -13,7 +13,7 @@
  * <li>The format: {@code LogDirectory}, {@code Segment…} and {@code Record…}.
  * </ul>
  *
- * The packages below {@code internal} have the snapshot files, what is in memory of each group, the file system and the JVM.
+ * <p>The packages below {@code internal} have the snapshot files, what is in memory of each group, the file system and the JVM.
  */
 @NullMarked
 package io.reactorraft.wal;

@@ -90,7 +90,7 @@ final class HouseRules {
 
     static final ArchRule RUNTIME_KNOWS_NO_IMPLEMENTATION = noClasses()
             .that()
-            .resideInAPackage("io.reactorraft")
+            .resideInAnyPackage("io.reactorraft", "io.reactorraft.internal..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -160,7 +160,8 @@ final class HouseRules {
 
     static final ArchRule NOTHING_BLOCKS = noClasses()
             .that()
-            .resideInAnyPackage("io.reactorraft", "io.reactorraft.core..", "io.reactorraft.rsocket..")
+            .resideInAnyPackage(
+                    "io.reactorraft", "io.reactorraft.internal..", "io.reactorraft.core..", "io.reactorraft.rsocket..")
             .should()
             .callMethodWhere(blocking())
             .because("nothing blocks a reactive thread");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
@@ -38,7 +39,11 @@ class HouseRulesTest {
                 HouseRules.STORE_KNOWS_THE_API_ALONE,
                 HouseRules.SERVER_KNOWS_THE_API_OF_THE_STORE_ALONE,
                 HouseRules.NOTHING_BLOCKS,
-                HouseRules.NAMES_SAY_WHAT);
+                HouseRules.NAMES_SAY_WHAT,
+                Layers.NOTHING_POINTS_UPWARDS,
+                Layers.THE_API_HAS_ONE_DOOR,
+                Layers.PACKAGES_HAVE_NO_CYCLE,
+                Layers.NO_SIGNATURE_SHOWS_AN_INTERNAL_TYPE);
     }
 
     @ParameterizedTest
@@ -51,6 +56,13 @@ class HouseRulesTest {
     @MethodSource("rules")
     void theRuleIsSeenToFail(ArchRule rule) {
         assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> rule.check(VIOLATIONS));
+    }
+
+    @Test
+    void everyPackageOfTheRuntimeIsALayer() {
+        assertThat(CODE.getPackage("io.reactorraft.internal").getSubpackagesInTree())
+                .extracting(JavaPackage::getRelativeName)
+                .containsExactlyInAnyOrderElementsOf(Layers.OF_THE_RUNTIME);
     }
 
     @Test

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the classes of the runtime's package apart, and its map complete, by what their sources name. */
+/** Keeps the classes of the runtime apart, and internal packages within their module, by what the sources name. */
 class RuntimeSourcesTest {
-    private static final Path PACKAGE = Path.of("../../reactor-raft/src/main/java/io/reactorraft");
+    private static final Path PACKAGE = Path.of("../../reactor-raft/src/main/java/io/reactorraft/internal");
 
     /** A class that knows more of its siblings is on its way to become a hub. */
     private static final int MOST_SIBLINGS = 20;
@@ -49,23 +49,29 @@ class RuntimeSourcesTest {
                 .containsExactly("Inbox");
     }
 
-    /** A stranger finds every hidden class in the page of its package. */
+    /** By the sources, since the Spring modules are not on this class path. */
     @Test
-    void theMapNamesEveryHiddenClass() throws IOException {
-        String map = Files.readString(PACKAGE.resolve("package-info.java"));
-        Set<String> missing = new TreeSet<>();
-        sources().forEach((name, source) -> {
-            boolean isHidden = !Pattern.compile("(?m)^public ").matcher(source).find();
-            boolean isNamed = Pattern.compile("\\b" + name + "\\b").matcher(map).find() || name.startsWith("Watched");
-            if (isHidden && !isNamed) {
-                missing.add(name);
+    void noProductModuleNamesAnInternalPackageOfAnother() {
+        Map<String, String> owners = Map.of("", "reactor-raft", "wal.", "wal", "rsocket.", "rsocket-transport");
+        Pattern internal = Pattern.compile("io\\.reactorraft\\.((?:\\w+\\.)*?)internal\\.");
+        Set<String> uses = new TreeSet<>();
+        Stream.of("reactor-raft", "wal", "rsocket-transport", "server").forEach(module -> {
+            for (Path file : Pages.files(Pages.ROOT.resolve(module), ".java")) {
+                if (file.toString().contains("/src/main/")) {
+                    internal.matcher(Pages.read(file))
+                            .results()
+                            .forEach(found -> uses.add(module + " uses " + owners.get(found.group(1))));
+                }
             }
         });
-        assertThat(missing).isEmpty();
+        assertThat(uses)
+                .containsExactlyInAnyOrderElementsOf(owners.values().stream()
+                        .map(module -> module + " uses " + module)
+                        .toList());
     }
 
     private static Set<String> siblings(String name, String source, Set<String> all) {
-        Set<String> imported = Pattern.compile("(?m)^import [\\w.]+\\.(\\w+);")
+        Set<String> imported = Pattern.compile("(?m)^import (?!io\\.reactorraft\\.internal)[\\w.]+\\.(\\w+);")
                 .matcher(source)
                 .results()
                 .map(found -> found.group(1))
@@ -79,7 +85,7 @@ class RuntimeSourcesTest {
 
     private static Map<String, String> sources() throws IOException {
         Map<String, String> sources = new TreeMap<>();
-        try (Stream<Path> files = Files.list(PACKAGE)) {
+        try (Stream<Path> files = Files.walk(PACKAGE)) {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(".java")).toList()) {
                 String name = file.getFileName().toString().replace(".java", "");

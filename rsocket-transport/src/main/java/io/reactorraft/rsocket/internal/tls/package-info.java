@@ -1,7 +1,7 @@
 /**
  * What TLS needs besides the JDK: reads keys and certificates from PEM files, and finds words for a failed handshake.
  *
- * Files are read on threads that may block. {@code Credentials} uses {@code PemFile} and {@code PrivateKeys}, and the connections
+ * <p>Files are read on threads that may block. {@code Credentials} uses {@code PemFile} and {@code PrivateKeys}, and the connections
  * use {@code TlsReasons}.
  */
 @NullMarked

@@ -2,7 +2,7 @@
  * The file system as the log and the snapshots use it: fsync, preallocation, locks, mappings, file rights, and the words for its
  * errors.
  *
- * These classes block, and run on the threads of the stores. The other packages of this module use them through {@code Disk},
+ * <p>These classes block, and run on the threads of the stores. The other packages of this module use them through {@code Disk},
  * {@code Directories} and {@code SystemErrors} above all.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 /**
  * What is in memory of the log of each group: its terms, where its entries lie, and a cache of the newest entries.
  *
- * The thread {@code raft-wal} changes a {@code GroupLog}. Other threads read its {@code GroupView}. {@code GroupLogs} holds those
+ * <p>The thread {@code raft-wal} changes a {@code GroupLog}. Other threads read its {@code GroupView}. {@code GroupLogs} holds those
  * of all groups.
  */
 @NullMarked

@@ -1,0 +1,469 @@
+package io.reactorraft.internal.apply;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.Alarm;
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.threads.NodeCrew;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.internal.threads.TaskWatchdog;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.replicated.NewerRulesException;
+import io.reactorraft.spi.Metric;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/**
+ * Applies committed entries to the state machine, in order, on the node's apply thread, and answers reads of the state.
+ *
+ * <pre>
+ *   loop ─ apply(MSG_STORAGE_APPLY) ─▶ [ entries, or a range read from the log ] ─▶ state machine ─▶ ApplyListener.applied
+ *   loop ─ answer(ReadBatch) ────────▶ held until its index is applied ──────────▶ PendingRead.answer
+ * </pre>
+ *
+ * <p>The state machine refuses a command by {@link RaftException.Rejected}. If it throws anything else, the applier halts in front of
+ * the entry, while Raft goes on. {@link Skipping} frees it again.
+ * A {@link LinkageError} ends the node: the program is incomplete, and no command is to blame.
+ *
+ * <p>{@link ApplierStage} names what it does just now. Work for the applier is bounded by the core, which hands out no more than its limit of unapplied bytes, and by the
+ * limit of pending reads.
+ *
+ * <p><b>Threads.</b> Public methods may be called from any thread; everything else runs on the apply thread, which the
+ * state machine may block.
+ */
+public final class Applier<C, R> {
+
+    /** Bytes of entries that are read from the log at once, if they are no longer in memory. */
+    static final long MAX_READ_BYTES = 4L << 20;
+
+    private final NodeSettings settings;
+    private final EntryApplication<R> application;
+    private final ReplicatedState state;
+    private final SerialQueue queue;
+    private final NodeContext node;
+    private final AppendedProposals<R> appended;
+    private final HeldReads reads = new HeldReads();
+    private final ArrayDeque<ApplierJob> jobs = new ArrayDeque<>();
+    private final AtomicBoolean tickWaits = new AtomicBoolean();
+    private final TaskWatchdog watchdog;
+    private final Machines<C, R> machines;
+    private volatile AppliedView view;
+    private volatile @Nullable Long restoresSince;
+    private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
+    private final ApplierStages stages;
+    private final Restoration restoration;
+    private final Rewind rewind;
+    private final Skipping skipping;
+    private @Nullable ApplyListener listener; // set before the first entry comes
+
+    public Applier(NodeContext node, Machines<C, R> machines) {
+        this.node = node;
+        this.settings = node.settings();
+        this.state = new ReplicatedState(machines);
+        this.machines = machines;
+        this.view = state.view();
+        this.appended = new AppendedProposals<>(settings.id());
+        this.rewind = new Rewind(node, state);
+        this.application = new EntryApplication<>(state, appended);
+        this.queue = new SerialQueue(node.threads().apply(), node.lifecycle()::fail);
+        this.stages = new ApplierStages(queue, this::fail);
+        this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
+        this.restoration = new Restoration(node, state, queue, this::restored, this::fail);
+        this.watchdog = new TaskWatchdog(
+                queue,
+                settings.config().slowApply(),
+                () -> settings.logPrefix() + ": " + application.machine() + ", after index " + view.index() + ",");
+    }
+
+    /** The loop begins. From now on {@code toLoop} is told what was applied. */
+    public void begin(ApplyListener toLoop) {
+        listener = toLoop;
+        skipping.begin();
+    }
+
+    /** Applies committed entries: those of the message or, if it has none, the range index..commit of the log. */
+    public void apply(Message work) {
+        queue.post(() -> {
+            if (!hasEnded()) {
+                jobs.add(new ApplierJob(work, false));
+                applyNext();
+            }
+        });
+    }
+
+    /** No read is answered before this index is applied, which the disk knows to be committed. */
+    public void answerFrom(long index) {
+        queue.post(() -> reads.answerFrom(index));
+        queue.post(this::answerReads);
+    }
+
+    /** Answers these reads as soon as their index is applied. */
+    public void answer(ReadBatch confirmed) {
+        reads.announced(confirmed);
+        queue.post(() -> {
+            reads.add(confirmed);
+            answerReads();
+        });
+    }
+
+    /** Reads that were handed over and are still held, answered or not. Any thread. */
+    public int readsHeld() {
+        return reads.count();
+    }
+
+    /** Where it halted; null if it applies entries. Any thread. */
+    public @Nullable ApplierHalt halt() {
+        return skipping.halt();
+    }
+
+    /** Whether it could undo the entry at which it halted; null if it has not halted, or has yet to find out. Any thread. */
+    public ApplierHalt.@Nullable WayBack wayBack() {
+        return skipping.wayBack();
+    }
+
+    /** What keeps entries from being skipped. Any thread. */
+    public List<Alarm> alarms() {
+        return rewind.alarms();
+    }
+
+    /** Why this node takes no commands and answers no reads; null if it does. Any thread. */
+    public @Nullable RaftException refusal() {
+        RaftException refused = node.lifecycle().refusal();
+        ApplierHalt at = halt();
+        return refused != null || at == null ? refused : at.refusal();
+    }
+
+    /** What is applied. Any thread. */
+    public AppliedView view() {
+        return view;
+    }
+
+    /** Shows the state to other threads, unless it has yet to come back to where it was before a rewind. */
+    private void renewView() {
+        if (!isRewound()) {
+            view = state.view();
+        }
+    }
+
+    private boolean isRewound() {
+        return state.index() < view.index();
+    }
+
+    /** The proposals of this node that are in the log and not applied yet. */
+    public AppendedProposals<R> appended() {
+        return appended;
+    }
+
+    public Machines<C, R> machines() {
+        return machines;
+    }
+
+    /**
+     * Once a tick: forgets reads that were answered or whose subscribers have left. If it has halted, it searches the
+     * log for an entry that frees it.
+     *
+     * @param durable the last entry that is committed and durable
+     * @return whether the state machine blocks the apply thread, with a batch, a query or a snapshot
+     */
+    public boolean tick(long nowNanos, long durable) {
+        if ((reads.count() > 0 || halt() != null) && tickWaits.compareAndSet(false, true)) {
+            queue.post(() -> {
+                tickWaits.set(false);
+                reads.purge();
+                skipping.search(durable);
+            });
+        }
+        return watchdog.isBlocked(nowNanos) || restoresForLong(nowNanos);
+    }
+
+    /** Whether a snapshot takes long to replace the state. It may never end: the state machine has a Mono for that. Any thread. */
+    public boolean restoresForLong(long nowNanos) {
+        Long since = restoresSince;
+        return since != null && nowNanos - since > settings.config().slowApply().toNanos();
+    }
+
+    /**
+     * Entries are applied in order. So the next job waits while a range is read from the log, and while the applier is
+     * halted.
+     */
+    private void applyNext() {
+        ApplierJob job;
+        while (stages.now() == ApplierStage.APPLYING && (job = jobs.peek()) != null) {
+            run(job);
+        }
+    }
+
+    private void run(ApplierJob job) {
+        if (!applyEntries(job)) {
+            return;
+        }
+        if (job.readsOn(state.index())) {
+            readRange(job);
+        } else {
+            jobs.poll();
+            report(job, job.changes);
+        }
+        answerReads();
+    }
+
+    private void report(ApplierJob job, List<Entry> changes) {
+        if (!job.isRepeated) {
+            listener().applied(job.work, changes, view.roster());
+        }
+    }
+
+    private ApplyListener listener() {
+        return Objects.requireNonNull(listener);
+    }
+
+    private void readRange(ApplierJob job) {
+        long from = Math.max(job.work.getIndex(), state.index() + 1);
+        stages.await(ApplierStage.READING, read(node, from, job.work.getCommit()), entries -> {
+            if (entries.isEmpty()) {
+                fail(new IllegalStateException(
+                        "the log holds no entry " + (state.index() + 1) + ", which is committed"));
+                return;
+            }
+            stages.moveTo(ApplierStage.APPLYING);
+            job.goOnWith(entries);
+            applyNext();
+        });
+    }
+
+    /** Reads the first of these committed entries. */
+    static Mono<List<Entry>> read(NodeContext node, long from, long last) {
+        return node.services().log().read(node.groupId(), from, last + 1, MAX_READ_BYTES);
+    }
+
+    private void fail(Throwable error) {
+        stop();
+        node.lifecycle().fail(error);
+    }
+
+    /** False if the applier has halted at one of them, or has to wait. */
+    private boolean applyEntries(ApplierJob job) {
+        if (!job.hasNext()) {
+            return true;
+        }
+        long begin = node.nanoTime();
+        boolean beginsBatch = true;
+        while (job.hasNext()) {
+            boolean isFirstCommand = rewind.saveBeforeFirstCommand(job.peek());
+            if ((beginsBatch || isFirstCommand)
+                    && skipping.looksAhead(job.peek().getIndex())) {
+                renewView();
+                return false;
+            }
+            beginsBatch = false;
+            Entry entry = job.next();
+            try {
+                applyOne(entry, job.changes);
+            } catch (Throwable failure) { // this replica must not go past the entry, whatever the reason
+                if (failure instanceof LinkageError) { // the program is incomplete, and no entry is to blame
+                    fail(failure);
+                } else {
+                    halt(job, entry, failure);
+                }
+                return false;
+            }
+            NodeCrew.callHelp();
+        }
+        queue.progressed();
+        long took = node.nanoTime() - begin;
+        renewView();
+        node.record(Metric.APPLY_DURATION, took);
+        return true;
+    }
+
+    private void halt(ApplierJob job, Entry entry, Throwable failure) {
+        reads.fail(skipping.haltAt(entry, failure).refusal());
+        renewView();
+        if (!job.isRepeated) {
+            listener().halted(List.copyOf(job.changes), view.roster(), skipping.configuredUpTo());
+        }
+        job.changes.clear();
+    }
+
+    private void applyOne(Entry entry, List<Entry> changes) throws InvalidProtocolBufferException {
+        if (rewind.isWithout(entry.getIndex())) {
+            passOver(entry);
+            return;
+        }
+        boolean awaitsAnswer = false;
+        switch (entry.getType()) {
+            case ENTRY_NORMAL -> awaitsAnswer = !entry.getData().isEmpty() && application.apply(entry);
+            case ENTRY_CONF_CHANGE, ENTRY_CONF_CHANGE_V2 -> {
+                state.tellIfBegunAnew(entry);
+                changes.add(entry);
+            }
+            case UNRECOGNIZED -> throw new NewerRulesException("the entry is of type " + entry.getTypeValue());
+        }
+        state.applied(entry);
+        if (awaitsAnswer) {
+            renewView();
+            appended.applied(entry, null);
+        }
+    }
+
+    private void passOver(Entry entry) {
+        application.passOver(entry);
+        state.skipped(entry);
+    }
+
+    /** Whether there is a state to capture. Any thread; only the apply thread gets an answer that lasts. */
+    public boolean mayCapture() {
+        return stages.now().hasWholeState() && view.index() > 0;
+    }
+
+    /** Captures the state; null if there is none to capture just now. Apply thread. */
+    public ReplicatedState.@Nullable Captured capture() {
+        return mayCapture() && !isRewound() ? state.capture(settings.groupId()) : null;
+    }
+
+    /** Runs the task between two batches. */
+    public void betweenBatches(Runnable task) {
+        queue.post(task);
+    }
+
+    /** Brings the state to a snapshot, before the loop begins. */
+    public Mono<Void> recover(SnapshotMetadata snapshot) {
+        restoresSince = node.nanoTime();
+        return restoration.recover(snapshot).doOnSuccess(done -> {
+            restoresSince = null;
+            renewView();
+        });
+    }
+
+    /**
+     * A snapshot is about to replace the log. Entries that were handed over before need not be applied any more, and
+     * could not be read. Nothing is applied until {@link #restore}.
+     */
+    public void overtake(long index) {
+        queue.post(() -> {
+            if (hasEnded()) {
+                return;
+            }
+            overtakenBy = Math.max(overtakenBy, index);
+            stages.moveTo(ApplierStage.RESTORING);
+            List<ApplierJob> given = List.copyOf(jobs);
+            jobs.clear();
+            given.forEach(job -> report(job, List.of()));
+        });
+    }
+
+    /** The snapshot has replaced the log: it replaces the state, too, and entries after it are applied after that. */
+    public void restore(SnapshotMetadata snapshot) {
+        queue.post(() -> {
+            if (!hasEnded()) {
+                skipping.reportUndoneBy(snapshot);
+                load(snapshot);
+            }
+        });
+    }
+
+    private void load(SnapshotMetadata snapshot) {
+        restoresSince = node.nanoTime();
+        restoration.begin(snapshot);
+    }
+
+    private void restored(SnapshotMetadata snapshot) {
+        restoresSince = null;
+        if (stages.now() == ApplierStage.REWINDING) {
+            long last = skipping.haltedIndex();
+            reads.answerFrom(last); // none sees the older state
+            jobs.addFirst(ApplierJob.again(snapshot.getIndex() + 1, last));
+            resume();
+        } else if (!hasEnded() && !rewind.isBegunWith(snapshot)) { // else a leader's snapshot is about to come
+            renewView();
+            skipping.free(); // the snapshot stands in for the entry that could not be applied
+            if (snapshot.getIndex() >= overtakenBy) {
+                stages.moveTo(ApplierStage.APPLYING);
+            }
+            listener().restored(snapshot, view.roster());
+            answerReads();
+            applyNext();
+        }
+    }
+
+    private void resume() {
+        stages.moveTo(ApplierStage.APPLYING);
+        skipping.free();
+        applyNext();
+    }
+
+    private final class SkipSteps implements Skipping.Steps {
+        @Override
+        public ApplyListener listener() {
+            return Applier.this.listener();
+        }
+
+        @Override
+        public void load(SnapshotMetadata snapshot) {
+            Applier.this.load(snapshot);
+        }
+
+        @Override
+        public void goOnAfter(Entry poison) {
+            passOver(poison);
+            renewView();
+            resume();
+        }
+
+        @Override
+        public AppliedView view() {
+            return view;
+        }
+
+        @Override
+        public void goOn() {
+            resume();
+        }
+    }
+
+    private void answerReads() {
+        if (restoration.isUnderWay() || hasEnded()) {
+            return;
+        }
+        ApplierHalt at = halt();
+        if (at != null) {
+            reads.fail(at.refusal());
+        } else if (stages.now() != ApplierStage.HALTED) {
+            reads.answerUpTo(state.index());
+        }
+    }
+
+    private boolean hasEnded() {
+        return stages.now() == ApplierStage.ENDED;
+    }
+
+    private void stop() {
+        stages.moveTo(ApplierStage.ENDED);
+        jobs.clear();
+        restoration.end();
+    }
+
+    /**
+     * Ends the applier: it finishes the current task, forgets entries that wait, and fails reads that wait for an
+     * index. Completes on the apply thread, whether or not anybody subscribes.
+     */
+    public Mono<Void> end(RaftException why) {
+        Sinks.Empty<Void> done = Sinks.empty();
+        queue.post(() -> {
+            stop();
+            reads.end(why);
+        });
+        queue.end(done::tryEmitEmpty);
+        return done.asMono();
+    }
+}

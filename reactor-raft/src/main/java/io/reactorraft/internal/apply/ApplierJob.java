@@ -1,0 +1,55 @@
+package io.reactorraft.internal.apply;
+
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.Message;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Committed entries that the {@link Applier} was given, and how many of them are applied. Apply thread. */
+final class ApplierJob {
+    final Message work;
+
+    /** Whether they were applied before, and the core has heard of it. */
+    final boolean isRepeated;
+
+    /** Those that change the configuration. */
+    final List<Entry> changes = new ArrayList<>();
+
+    private List<Entry> entries;
+    private int next;
+
+    ApplierJob(Message work, boolean isRepeated) {
+        this.work = work;
+        this.isRepeated = isRepeated;
+        this.entries = work.getEntriesList();
+    }
+
+    /** The entries from {@code first} to {@code last}, which are to be read from the log and applied again. */
+    static ApplierJob again(long first, long last) {
+        return new ApplierJob(
+                Message.newBuilder().setIndex(first).setCommit(last).build(), true);
+    }
+
+    boolean hasNext() {
+        return next < entries.size();
+    }
+
+    Entry peek() {
+        return entries.get(next);
+    }
+
+    Entry next() {
+        return entries.get(next++);
+    }
+
+    /** Whether more of its entries have to be read from the log. */
+    boolean readsOn(long appliedIndex) {
+        return work.getEntriesCount() == 0 && appliedIndex < work.getCommit();
+    }
+
+    /** The next entries, as the log has them. */
+    void goOnWith(List<Entry> read) {
+        entries = read;
+        next = 0;
+    }
+}

@@ -1,0 +1,43 @@
+package io.reactorraft.internal.apply;
+
+/**
+ * What the {@link Applier} does just now.
+ *
+ * <pre>
+ *   READING ⇄ APPLYING ⇄ HALTED ⇄ SEARCHING        any ─▶ RESTORING ─▶ APPLYING
+ *                ▲         ⇅                       any ─▶ ENDED
+ *                └──── REWINDING
+ * </pre>
+ */
+enum ApplierStage {
+    /** It applies entries, or waits for more. */
+    APPLYING,
+    /** It waits for committed entries that are no longer in memory. */
+    READING,
+    /** It could not apply an entry, which may have had half its effect. */
+    HALTED,
+    /** It has halted, and reads the log in search of a skip. */
+    SEARCHING,
+    /** It has halted, and goes back to a snapshot from before the entry that is undone. */
+    REWINDING,
+    /** A leader's snapshot replaces the log and the state. */
+    RESTORING,
+    ENDED;
+
+    boolean mayBecome(ApplierStage next) {
+        boolean interrupts = next == RESTORING || next == ENDED;
+        return switch (this) {
+            case APPLYING -> interrupts || next == READING || next == HALTED;
+            case READING, RESTORING -> interrupts || next == APPLYING;
+            case HALTED -> interrupts || next == SEARCHING || next == REWINDING || next == APPLYING;
+            case SEARCHING -> interrupts || next == HALTED;
+            case REWINDING -> interrupts || next == APPLYING || next == HALTED;
+            case ENDED -> next == ENDED;
+        };
+    }
+
+    /** Whether the state is what the log gives up to some index. */
+    boolean hasWholeState() {
+        return this == APPLYING || this == READING;
+    }
+}

@@ -1,0 +1,66 @@
+package io.reactorraft.internal.apply;
+
+import io.reactorraft.RaftConfig;
+import io.reactorraft.RaftException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the number and the bytes of proposals that wait on this node. A proposal takes room from its subscription
+ * until its subscriber has been told, so that a slow subscriber cannot pile up results. Proposals of other members have
+ * a budget of their own: no subscriber here may keep them from writing. Any thread.
+ */
+public final class ProposalBudget {
+    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
+    private final RaftConfig config;
+
+    public ProposalBudget(RaftConfig config) {
+        this.config = config;
+    }
+
+    /** Makes room for so many entries. Answers why there is none, or null. */
+    public RaftException.@Nullable Overloaded reserve(int entries, long size) {
+        if (count.addAndGet(entries) > config.maxPendingProposals()) {
+            count.addAndGet(-entries);
+            return overloaded(
+                    "too many proposals wait on this node (maxPendingProposals=" + config.maxPendingProposals() + ")");
+        }
+        if (bytes.addAndGet(size) > config.maxPendingBytes()) {
+            release(entries, size);
+            return overloaded(
+                    "too many bytes of proposals wait on this node (maxPendingBytes=" + config.maxPendingBytes() + ")");
+        }
+        return null;
+    }
+
+    public void release(int entries, long size) {
+        count.addAndGet(-entries);
+        bytes.addAndGet(-size);
+    }
+
+    public int count() {
+        return count.get();
+    }
+
+    /** An error that says that trying again shortly may succeed. */
+    public RaftException.Overloaded overloaded(String why) {
+        return new RaftException.Overloaded(why + "; try again shortly", config.heartbeatInterval());
+    }
+
+    /**
+     * An error of a leader whose disk is full. It hands leadership over, if another member can take it.
+     *
+     * @param lacks what it lacks; empty: room
+     */
+    public RaftException.Overloaded diskFull(String leaderId, String lacks) {
+        return RaftException.Overloaded.diskFull(
+                lacks.isEmpty()
+                        ? "the disk of the leader " + leaderId + " is full, and it hands over where it can; make room"
+                                + " there, or try again shortly"
+                        : "the leader " + leaderId + " cannot go on with its log, and hands over where it can: "
+                                + lacks,
+                config.electionTimeout());
+    }
+}

@@ -1,0 +1,139 @@
+package io.reactorraft.internal.apply;
+
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.Metric;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Loads snapshots in place of the state, one at a time; of those that come meanwhile, the newest.
+ *
+ * <p><b>Threads.</b> The apply thread, which the state machine may block; {@link #recover} may be subscribed to on any.
+ */
+public final class Restoration {
+    private static final Logger LOG = LoggerFactory.getLogger(Restoration.class);
+
+    /** Buffers of a snapshot that are read ahead of the state machine; each is as large as the one who wrote it made it. */
+    public static final int BUFFERS_AHEAD = 16;
+
+    private final NodeContext node;
+    private final ReplicatedState state;
+    private final SerialQueue applyThread;
+    private final Consumer<SnapshotMetadata> restored;
+    private final Consumer<Throwable> failed;
+    private final Disposable.Swap work = Disposables.swap();
+    private @Nullable SnapshotMetadata loading;
+    private @Nullable SnapshotMetadata next;
+
+    /**
+     * Loads nothing yet.
+     *
+     * @param restored is told that the state is that of this snapshot, and no other one waits
+     * @param failed is told why one cannot be loaded; half a state is left
+     */
+    Restoration(
+            NodeContext node,
+            ReplicatedState state,
+            SerialQueue applyThread,
+            Consumer<SnapshotMetadata> restored,
+            Consumer<Throwable> failed) {
+        this.node = node;
+        this.state = state;
+        this.applyThread = applyThread;
+        this.restored = restored;
+        this.failed = failed;
+    }
+
+    boolean isUnderWay() {
+        return loading != null;
+    }
+
+    /** Before anything else: brings the state to where a snapshot has it. */
+    Mono<Void> recover(SnapshotMetadata snapshot) {
+        return Mono.defer(() -> {
+                    loading = snapshot;
+                    return load(snapshot);
+                })
+                .subscribeOn(applyThread)
+                .then(Mono.fromRunnable(() -> loading = null));
+    }
+
+    /** The snapshot is marked: it takes the place of all state. */
+    void begin(SnapshotMetadata snapshot) {
+        if (loading != null) {
+            next = snapshot;
+            return;
+        }
+        loading = snapshot;
+        LOG.info("{} restores the snapshot at index {}", node.settings().logPrefix(), snapshot.getIndex());
+        long begun = node.nanoTime();
+        work.update(load(snapshot).subscribe(nothing -> {}, failed, () -> loaded(snapshot, begun)));
+    }
+
+    private Mono<Void> load(SnapshotMetadata snapshot) {
+        warnOfLater(
+                "the state machine",
+                snapshot.getGroup().getStateVersion(),
+                state.machines().program().knownRules());
+        state.machines()
+                .program()
+                .parts()
+                .forEach(known -> snapshot.getGroup().getPartsList().stream()
+                        .filter(part -> part.getName().equals(known.getName()))
+                        .forEach(part ->
+                                warnOfLater("the part " + part.getName(), part.getStateVersion(), known.getVersion())));
+        return Mono.using(
+                        () -> new SnapshotDelivery(applyThread),
+                        delivery -> state.restore(snapshot, contentOf(snapshot, delivery), delivery)
+                                .subscribeOn(delivery),
+                        SnapshotDelivery::dispose)
+                .publishOn(applyThread);
+    }
+
+    private void warnOfLater(String machine, int writer, int known) {
+        if (writer > known) {
+            LOG.warn(
+                    "{} loads a snapshot that version {} of {} wrote, with version {}: what only the later one reads is"
+                            + " lost here",
+                    node.settings().logPrefix(),
+                    writer,
+                    machine,
+                    known);
+        }
+    }
+
+    private Flux<ByteBuffer> contentOf(SnapshotMetadata snapshot, SnapshotDelivery delivery) {
+        return node.services()
+                .snapshots()
+                .load(snapshot)
+                .publishOn(delivery, BUFFERS_AHEAD)
+                .doOnNext(buffer -> applyThread.progressed());
+    }
+
+    private void loaded(SnapshotMetadata snapshot, long begun) {
+        node.record(Metric.SNAPSHOT_RESTORE_DURATION, node.nanoTime() - begun);
+        loading = null;
+        SnapshotMetadata newer = next;
+        next = null;
+        if (newer != null) {
+            begin(newer);
+        } else {
+            restored.accept(snapshot);
+        }
+    }
+
+    /** What is being loaded is of no use any more: nothing further of it is shown to the application. */
+    void end() {
+        work.dispose();
+    }
+}

@@ -1,0 +1,59 @@
+package io.reactorraft.internal.apply;
+
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.EntryType;
+import io.reactorraft.replicated.RuntimeState;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A halted applier's search of the log for the entry that has every replica pass over the one at which it halted. Apply thread. */
+final class SkipSearch {
+    private final Entry poison;
+    private long searchedTo;
+    private boolean seesChange;
+    private boolean isInVain;
+
+    SkipSearch(Entry poison) {
+        this.poison = poison;
+        this.searchedTo = poison.getIndex();
+        this.seesChange = poison.getType() != EntryType.ENTRY_NORMAL; // of a later version
+    }
+
+    /** The entry at which the applier halted. */
+    Entry poison() {
+        return poison;
+    }
+
+    long searchedTo() {
+        return searchedTo;
+    }
+
+    /** Up to where no change of the configuration waits after the poison; 0: that is not known. */
+    long configuredUpTo() {
+        return seesChange ? 0 : searchedTo;
+    }
+
+    /** The entry among these that frees the applier; null if it is not among them. */
+    @Nullable
+    Entry find(List<Entry> entries) {
+        for (Entry entry : entries) {
+            searchedTo = entry.getIndex();
+            seesChange |= entry.getType() != EntryType.ENTRY_NORMAL;
+            if (EntryApplication.frees(entry, poison.getIndex())) {
+                return entry;
+            }
+        }
+        return null;
+    }
+
+    /** The poison may itself undo an entry that the others had halted at, and that was applied here. Which one; 0: none. */
+    long appliedHere(RuntimeState state) {
+        long undone = EntryApplication.undone(poison);
+        return undone > 0 && !isInVain && !state.isPassedOver(undone) ? undone : 0;
+    }
+
+    /** The state cannot be brought back. */
+    void giveUp() {
+        isInVain = true;
+    }
+}

@@ -1,0 +1,112 @@
+package io.reactorraft.internal.apply;
+
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.internal.threads.TaskWorker;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Brings a snapshot to the state machine on the apply thread. A state machine may block that thread until it has read the snapshot. Then
+ * another thread goes on in its place.
+ */
+public final class SnapshotDelivery implements Scheduler {
+    /** How often to look whether the state machine blocks the apply thread. */
+    static final long LOOK_MILLIS = 10;
+
+    private final SerialQueue applyThread;
+    private final Scheduler others;
+    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    private final Disposable looks;
+    private @Nullable Thread inside;
+    private boolean isBlocked;
+    private @Nullable Runnable leftWaiting; // at the last look, while the apply thread waited, too
+
+    public SnapshotDelivery(SerialQueue applyThread) {
+        this(applyThread, Schedulers.boundedElastic());
+    }
+
+    SnapshotDelivery(SerialQueue applyThread, Scheduler others) {
+        this.applyThread = applyThread;
+        this.others = others;
+        this.looks = others.schedulePeriodically(this::checkForHang, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Tasks that wait for one another come one at a time, so none overtakes another. */
+    @Override
+    public Disposable schedule(Runnable task) {
+        waiting.add(task);
+        if (isBlocked()) {
+            others.schedule(this::runOutside);
+        } else {
+            applyThread.post(this::runInside);
+        }
+        return Disposables.disposed(); // its worker keeps a cancelled task from running
+    }
+
+    @Override
+    public Worker createWorker() {
+        return new TaskWorker(this);
+    }
+
+    private synchronized boolean isBlocked() {
+        return isBlocked;
+    }
+
+    private void runInside() {
+        enter(Thread.currentThread());
+        try {
+            runNext();
+        } finally {
+            enter(null);
+        }
+    }
+
+    private synchronized void enter(@Nullable Thread now) {
+        inside = now;
+        isBlocked = false;
+        leftWaiting = null;
+    }
+
+    /** What a task throws must end the node: the apply thread would wait for ever. */
+    private void runOutside() {
+        try {
+            runNext();
+        } catch (Throwable thrown) {
+            applyThread.report(thrown);
+        }
+    }
+
+    private void runNext() {
+        Runnable task = waiting.poll();
+        if (task != null) {
+            task.run();
+        }
+    }
+
+    private void checkForHang() {
+        Runnable next = waiting.peek();
+        if (next != null && blocks(next)) {
+            runOutside();
+        }
+    }
+
+    /** One look does not tell: a state machine may also wait for a moment, for a lock or for its disk. */
+    private synchronized boolean blocks(Runnable next) {
+        Thread.State state = inside == null ? Thread.State.RUNNABLE : inside.getState();
+        boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+        isBlocked |= waits && leftWaiting == next;
+        leftWaiting = waits ? next : null;
+        return isBlocked;
+    }
+
+    @Override
+    public void dispose() {
+        looks.dispose();
+    }
+}

@@ -1,0 +1,294 @@
+package io.reactorraft.internal.bootstrap;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.RaftConfig;
+import io.reactorraft.core.CoreConfig;
+import io.reactorraft.core.LogView;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.TermStarts;
+import io.reactorraft.internal.context.MemberProtos;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.loop.Ticker;
+import io.reactorraft.internal.proposal.EntryLimit;
+import io.reactorraft.proto.Beginning;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.HardState;
+import io.reactorraft.proto.Member;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.proto.TermStart;
+import io.reactorraft.spi.LogStore;
+import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.spi.Transport;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+
+/**
+ * Recovers what the disk holds, and binds the port: the first step of a start. Answers what the disk says of this node
+ * from then on.
+ */
+public final class NodeRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRecovery.class);
+
+    private final NodeSettings settings;
+    private final NodeServices services;
+    private final MemberDirectory members;
+    private final int stateMachine;
+    private final ByteString bootId;
+    private volatile boolean isToJoin;
+    private volatile boolean isRestored;
+    private volatile Member self;
+    private volatile SnapshotMetadata snapshot = SnapshotMetadata.getDefaultInstance();
+    private volatile List<Entry> firstsOfTerms = List.of();
+
+    /** {@code stateMachine}: see {@code Program.stateVersion}. */
+    public NodeRecovery(NodeContext node, MemberDirectory members, int stateMachine) {
+        this.settings = node.settings();
+        this.services = node.services();
+        this.members = members;
+        this.stateMachine = stateMachine;
+        this.bootId = node.bootId();
+        this.self = MemberProtos.toProto(settings.self());
+    }
+
+    /**
+     * Opens the log first and the transport second, because the handshake tells the data id of the disk. The port is
+     * probed before both, so that a taken one leaves nothing on disk.
+     */
+    public Mono<Void> open() {
+        long held = services.log().maxEntryBytes();
+        if (settings.config().maxProposalBytes() + EntryLimit.OVERHEAD_BYTES > held) {
+            LOG.warn(
+                    "{} refuses commands that are smaller than maxProposalBytes={}: its log holds entries of at most {} bytes",
+                    settings.logPrefix(),
+                    settings.config().maxProposalBytes(),
+                    held);
+        }
+        services.log().measure(services.metrics());
+        services.transport().measure(services.metrics());
+        return services.transport()
+                .probe(settings.listen())
+                .then(Mono.defer(() -> services.log().open(settings.dataDir(), settings.clusterId(), settings.id())))
+                .flatMap(owner -> services.snapshots()
+                        .open(settings.dataDir(), owner, services.log())
+                        .then(Mono.defer(() -> generation(owner)))
+                        .flatMap(this::listen))
+                .then(Mono.defer(() -> services.snapshots().latest(settings.groupId())))
+                .doOnNext(found -> snapshot = found)
+                .doOnSuccess(opened -> {
+                    // If something was committed and the log is empty, the log was lost. The core refuses it.
+                    isToJoin = lastIndex() == 0
+                            && services.log().hardState(settings.groupId()).getCommit() == 0;
+                    isRestored = isAsRestored();
+                })
+                .then();
+    }
+
+    /** Whether this is a first member that has yet to find its group. */
+    public boolean isToFindItsGroup() {
+        return isRestored || (isToJoin && settings.isFounder());
+    }
+
+    /**
+     * Whether this directory is as {@link Founding} left it. Commit {@code 20b1e42} had a majority of such members elect a leader. One
+     * that has voted then goes on as it began.
+     */
+    private boolean isAsRestored() {
+        HardState state = services.log().hardState(settings.groupId());
+        return lastIndex() == Founding.INDEX
+                && firstIndex() > Founding.INDEX
+                && state.getTerm() <= Genesis.TERM
+                && state.getVote().isEmpty()
+                && snapshot.getGroup().getMembersList().stream()
+                        .anyMatch(member -> member.getId().equals(settings.id()));
+    }
+
+    /** Where the group's first entry is: after the state, if the group began with one. */
+    long firstIndex() {
+        SnapshotMetadata mark = services.log().snapshotMark(settings.groupId());
+        boolean isState = mark.getIndex() == Founding.INDEX && mark.getTerm() == Genesis.TERM;
+        return isState ? Founding.INDEX + 1 : Genesis.INDEX;
+    }
+
+    /** What a first member says of itself while it searches for its group. */
+    Beginning waiting() {
+        Beginning.Builder own = Beginning.newBuilder()
+                .setWaits(true)
+                .setStateMachine(stateMachine)
+                .addAllWithout(settings.foundWithout());
+        if (!isRestored) {
+            return own.addAllFounders(settings.members().stream()
+                            .map(MemberProtos::toProto)
+                            .toList())
+                    .build();
+        }
+        Map<String, String> listed = settings.members().stream()
+                .collect(Collectors.toMap(io.reactorraft.Member::id, io.reactorraft.Member::address));
+        snapshot.getGroup()
+                .getMembersList()
+                .forEach(member -> own.addFounders(member.toBuilder()
+                        .setAddresses(0, listed.getOrDefault(member.getId(), member.getAddresses(0)))));
+        return own.setState(SnapshotMetadata.newBuilder()
+                        .setSizeBytes(snapshot.getSizeBytes())
+                        .setCrc32C(snapshot.getCrc32C()))
+                .build();
+    }
+
+    /** Writes the group's first entry. */
+    public Mono<Void> begin(Entry first) {
+        String group = settings.groupId();
+        isToJoin = false;
+        return services.log().append(group, Genesis.after(services.log().hardState(group), first), List.of(first));
+    }
+
+    private Mono<String> listen(long generation) {
+        members.met(self);
+        return services.transport()
+                .start(new Transport.Identity(settings.clusterId(), generation, self, bootId), settings.listen());
+    }
+
+    /** What was committed by the end of the last run, as far as the disk knows. */
+    public long committed() {
+        String group = settings.groupId();
+        return committedAsMarked(services.log().hardState(group), services.log().snapshotMark(group))
+                .getCommit();
+    }
+
+    /** The newest snapshot; the default instance if there is none. */
+    public SnapshotMetadata snapshot() {
+        return snapshot;
+    }
+
+    /** Whether this node belongs to no group yet, and has to ask to be let in. */
+    public boolean isToJoin() {
+        return isToJoin;
+    }
+
+    /** Tells this start of the process from all others. */
+    ByteString bootId() {
+        return bootId;
+    }
+
+    /** Of the group, as the log ended at this start. */
+    long groupGeneration() {
+        return members.generation();
+    }
+
+    private Mono<Long> generation(LogStore.Owner owner) {
+        self = self.toBuilder().setDataId(owner.dataId()).build();
+        if (lastIndex() == 0) {
+            return Mono.just(Transport.Identity.NO_GENERATION);
+        }
+        long last = lastIndex();
+        return readFirstsOfTerms()
+                .flatMap(firsts -> new ForcedStart(settings, services.log(), stateMachine).generation(self, firsts))
+                .flatMap(generation -> lastIndex() == last
+                        ? Mono.just(generation)
+                        : readFirstsOfTerms().thenReturn(generation)) // a forced start has begun a term
+                .doOnNext(members::began);
+    }
+
+    private Mono<List<Entry>> readFirstsOfTerms() {
+        return ForcedStart.readFirstsOfTerms(services.log(), settings.groupId())
+                .doOnNext(firsts -> firstsOfTerms = firsts);
+    }
+
+    /**
+     * What first members that search for their group are told: the members, and the group's first entry if nothing follows it. Or that
+     * this node waits, too.
+     */
+    public Mono<Beginning> beginning() {
+        long last = lastIndex();
+        if (last == 0) { // this node knows of no group itself
+            return Mono.just(Beginning.newBuilder().setWaits(true).build());
+        }
+        Beginning.Builder here =
+                Beginning.newBuilder().addAllFounders(members.roster().all());
+        return last == firstIndex()
+                ? services.log()
+                        .read(settings.groupId(), last, last + 1, 1)
+                        .map(first -> here.setFirst(first.get(0)).build())
+                : Mono.just(here.build());
+    }
+
+    /** This member, with its data id. */
+    public Member self() {
+        return self;
+    }
+
+    /** The end of the log; 0 if there are no entries and no snapshot of the group. The node may have heard of a leader even then. */
+    long lastIndex() {
+        return services.log().view(settings.groupId()).lastIndex();
+    }
+
+    /** A snapshot's mark may have become durable before the commit index that it implies. */
+    private static HardState committedAsMarked(HardState state, SnapshotMetadata mark) {
+        return mark.getIndex() > state.getCommit()
+                ? state.toBuilder().setCommit(mark.getIndex()).build()
+                : state;
+    }
+
+    /** The latest terms up to the end of the log: those of the snapshot, and those that began after it. */
+    private List<TermStart> termStarts() {
+        LogView log = services.log().view(settings.groupId());
+        TermStarts terms = new TermStarts();
+        terms.restore(snapshot.getGroup().getTermStartsList());
+        boolean isKnown = snapshot.getGroup().getTermStartsCount() > 0; // up to df2b4c16, none were written
+        for (Entry first : firstsOfTerms) {
+            long before = log.term(first.getIndex() - 1);
+            if (before != first.getTerm() && !(isKnown && first.getIndex() <= snapshot.getIndex())) {
+                terms.append(before, first);
+            }
+        }
+        firstsOfTerms = List.of(); // they may be large
+        return terms.all();
+    }
+
+    /** The core with the state of the disk, from the restored snapshot on. */
+    public RawNode core(long seed) {
+        String group = settings.groupId();
+        RaftConfig config = settings.config();
+        long carried = services.transport().maxMessageBytes() / 2; // the rest is for what frames each entry
+        CoreConfig core = CoreConfig.builder(settings.id())
+                .groupId(group)
+                .electionTicks(Ticker.electionTicks(config))
+                .heartbeatTicks(1)
+                .restTicks(Ticker.restTicks(config))
+                .tickNanos(config.heartbeatInterval().toNanos())
+                .maxMessageBytes(Math.min(config.maxAppendBytes(), carried))
+                .maxUncommittedBytes(Math.min(config.maxPendingBytes(), Long.MAX_VALUE / 2) * 2)
+                .maxInflightMessages(config.maxInflightMessages())
+                .maxInflightBytes(config.maxInflightBytes())
+                .asyncStorageWrites(true)
+                .leases(config.leaseReads())
+                .mayHavePromised(services.log().view(group).lastIndex() > Genesis.INDEX)
+                .proposalForwarding(
+                        false) // Forwarding does it, by request and response, so that nothing is applied twice
+                .marksTerms(true)
+                .termStarts(termStarts())
+                .seed(seed)
+                .build();
+        try {
+            return new RawNode(
+                    core,
+                    services.log().view(group),
+                    committedAsMarked(
+                            services.log().hardState(group), services.log().snapshotMark(group)),
+                    snapshot.getConfState(),
+                    snapshot.getIndex());
+        } catch (IllegalArgumentException contradictory) {
+            throw new StartRefusedException(
+                    StartRefusedException.Kind.DAMAGED,
+                    "the log in " + settings.dataDir() + " is not whole: " + contradictory.getMessage()
+                            + "; replace this member, or restore a backup",
+                    contradictory);
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.reactorraft.internal.context;
+
+import io.reactorraft.Ending;
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.spi.StartRefusedException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/**
+ * Where a node is between its start and its end: one compare-and-set state.
+ *
+ * <pre>
+ *   NEW ──start──▶ STARTING ──opened──▶ RUNNING ──stop or failure──▶ STOPPING ──▶ CLOSED
+ *    │                └──── stop, or opening failed ──────────────────▲
+ *    └──────────────── stop ──────────────────────────────────────────┘
+ * </pre>
+ *
+ * <p>The thread that wins a transition does its work, and all others wait for the result. So starting twice, stopping during the
+ * start, and stopping from many threads at once each have one outcome.
+ */
+public final class Lifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
+
+    /** The states in the order in which a node goes through them. */
+    public enum State {
+        NEW,
+        STARTING,
+        RUNNING,
+        STOPPING,
+        CLOSED
+    }
+
+    private final String name;
+    private final NodeThreads threads;
+    private final Duration patience;
+    private final SerialQueue signals;
+    private volatile Mono<Void> opening = Mono.empty();
+    private volatile Mono<Void> shutdown = Mono.empty();
+    private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
+    private final AtomicReference<Throwable> cause = new AtomicReference<>();
+    private final Disposable.Swap opened = Disposables.swap();
+    private final Sinks.Empty<Void> started = Sinks.empty();
+    private final Sinks.Empty<Void> ready = Sinks.empty();
+    private final Sinks.One<Ending> closed = Sinks.one();
+    private volatile Ending ending = Ending.STOPPED;
+
+    /**
+     * A node that was not started.
+     *
+     * @param patience how long the end waits for a subscriber that blocks the thread that signals
+     */
+    Lifecycle(String name, NodeThreads threads, Duration patience) {
+        this.name = name;
+        this.threads = threads;
+        this.patience = patience;
+        this.signals = new SerialQueue(threads.signals(), this::subscriberThrew);
+    }
+
+    /**
+     * Sets the work behind the transitions. Called once, before anything else.
+     *
+     * @param toOpen brings the node up; cancelling it stops what has not begun
+     * @param toShutDown ends the node wherever it is, even one that never started; always completes
+     */
+    public void connect(Mono<Void> toOpen, Mono<Void> toShutDown) {
+        opening = toOpen;
+        shutdown = toShutDown;
+    }
+
+    /** Tells subscribers, one after another, until the node has ended. */
+    SerialQueue signals() {
+        return signals;
+    }
+
+    /** An exception concerns the subscriber alone. An error ends the node. */
+    private void subscriberThrew(Throwable thrown) {
+        if (thrown instanceof Error) {
+            fail(thrown);
+        }
+    }
+
+    public State state() {
+        return Objects.requireNonNull(state.get());
+    }
+
+    /** Starts the node once. Every caller gets the same result; once the node ends, they get the reason as an error. */
+    public Mono<Void> start() {
+        return Mono.defer(() -> {
+            if (state.compareAndSet(State.NEW, State.STARTING)) {
+                open();
+            }
+            boolean ends = state() == State.STOPPING || state() == State.CLOSED;
+            return ends ? closed().then().onErrorComplete().then(Mono.error(this::why)) : started.asMono();
+        });
+    }
+
+    private void open() {
+        try {
+            opened.update(opening.subscribe(nothing -> {}, this::openFailed, this::opened));
+        } catch (Throwable thrown) { // Reactor does not signal fatal errors, but throws them
+            openFailed(thrown);
+        }
+    }
+
+    public Mono<Void> ready() {
+        return ready.asMono();
+    }
+
+    public Mono<Ending> closed() {
+        return closed.asMono();
+    }
+
+    Mono<Void> stop() {
+        return Mono.defer(() -> {
+            end();
+            return closed.asMono().then().onErrorComplete();
+        });
+    }
+
+    /** Ends a node that cannot go on. The first cause counts. */
+    public void fail(Throwable error) {
+        State at = state();
+        if (at == State.STOPPING || at == State.CLOSED || !cause.compareAndSet(null, error)) {
+            LOG.debug("{} has ended, or failed before: {}", name, error.toString());
+            return;
+        }
+        try {
+            boolean isExplained = error instanceof StartRefusedException; // its words say what to do
+            LOG.error("{} fails and stops: {}", name, reason(error), isExplained ? null : error);
+        } finally { // logging may fail for the same reason
+            end();
+        }
+    }
+
+    /**
+     * Ends a running node in order, because the group goes on without it. Does nothing in any other state.
+     *
+     * @param saying logs why; runs if this call has an effect
+     */
+    public void removed(Runnable saying) {
+        if (state.compareAndSet(State.RUNNING, State.STOPPING)) {
+            saying.run();
+            ending = Ending.REMOVED;
+            shutDown();
+        }
+    }
+
+    /**
+     * Ends the node in whatever state it is. The states are tried in their order, so a node that moves on in between is
+     * caught at the next one. A start that is under way is not waited for: what it has opened is closed like everything
+     * else.
+     */
+    private void end() {
+        boolean mine = state.compareAndSet(State.NEW, State.STOPPING)
+                || state.compareAndSet(State.STARTING, State.STOPPING)
+                || state.compareAndSet(State.RUNNING, State.STOPPING);
+        if (mine) {
+            opened.dispose();
+            shutDown();
+        }
+    }
+
+    /** This node has caught up with a leader for the first time. */
+    public void becameReady() {
+        signals.post(ready::tryEmitEmpty);
+    }
+
+    private void opened() {
+        if (state.compareAndSet(State.STARTING, State.RUNNING)) {
+            signals.post(started::tryEmitEmpty);
+        }
+    }
+
+    private void openFailed(Throwable error) {
+        boolean isNews = cause.compareAndSet(null, error);
+        if (state.compareAndSet(State.STARTING, State.STOPPING)) {
+            shutDown();
+        } else if (isNews) {
+            LOG.warn("{} was stopped while it started, and had not come up anyway: {}", name, error.toString());
+        }
+    }
+
+    private void shutDown() {
+        Throwable failure = cause.get();
+        if (failure != null && LoggerFactory.getILoggerFactory() instanceof NOPLoggerFactory) {
+            System.err.println(name + " ends: " + failure); // no log shows it
+        }
+        shutdown.onErrorResume(error -> {
+                    LOG.warn("{} did not stop cleanly: {}", name, error.toString());
+                    return Mono.empty();
+                })
+                .subscribe(nothing -> {}, impossible -> {}, () -> {
+                    state.set(State.CLOSED);
+                    finish();
+                });
+    }
+
+    /** Errors are shown with their class: the message of a {@link NoClassDefFoundError} is the name of a class. */
+    private static String reason(Throwable failure) {
+        String message = failure.getMessage();
+        return message == null || failure instanceof Error ? failure.toString() : message;
+    }
+
+    /** Whether something has made the node end, or keeps it from starting. */
+    public boolean hasFailed() {
+        return cause.get() != null;
+    }
+
+    /** Why nothing can be asked of this node; null if it can. */
+    public @Nullable RaftException refusal() {
+        return switch (state()) {
+            case NEW -> new RaftException.Stopped("the node was not started yet: subscribe to start()", null);
+            case STARTING, RUNNING -> null;
+            case STOPPING, CLOSED -> why();
+        };
+    }
+
+    /** The work, or the error that says why nothing can be asked of this node. */
+    public <T> Mono<T> whileRunning(Supplier<? extends Mono<T>> work) {
+        return Mono.defer(() -> {
+            RaftException refused = refusal();
+            return refused == null ? work.get() : Mono.error(refused);
+        });
+    }
+
+    /** Why requests are refused from now on. */
+    public RaftException.Stopped why() {
+        Throwable failure = cause.get();
+        return new RaftException.Stopped(
+                failure != null
+                        ? name + " failed: " + reason(failure)
+                        : name + (ending == Ending.REMOVED ? " was removed from its group" : " was stopped"),
+                failure);
+    }
+
+    /**
+     * Tells subscribers of the end on the signal thread. If one of them blocks that, they are told on another one, so
+     * that stop() completes.
+     */
+    private void finish() {
+        Runnable late = () -> {
+            LOG.warn("{} has stopped, but a subscriber blocks the thread that signals; it is left behind", name);
+            tellOfTheEnd();
+        };
+        Disposable watch = threads.timers().schedule(late, patience.toNanos(), TimeUnit.NANOSECONDS);
+        signals.post(() -> {
+            watch.dispose();
+            tellOfTheEnd();
+        });
+        signals.end(threads.owned()::dispose);
+    }
+
+    /** Has an effect once. */
+    private void tellOfTheEnd() {
+        RaftException.Stopped why = why();
+        started.tryEmitError(why); // no effect if it was emitted before
+        ready.tryEmitError(why);
+        Throwable failure = cause.get();
+        if (failure == null) {
+            closed.tryEmitValue(ending);
+        } else {
+            closed.tryEmitError(failure);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.reactorraft.internal.context;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.RaftConfig;
+import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.RaftMetrics;
+import java.util.SplittableRandom;
+
+/**
+ * What every part of a node works with. It holds nothing that changes but the ways to the node's end and to its loop.
+ *
+ * @param lifecycle is told of what ends the node
+ * @param loop owns the core
+ * @param bootId 16 bytes that no other start of any node has
+ */
+public record NodeContext(
+        NodeSettings settings,
+        NodeServices services,
+        NodeThreads threads,
+        Lifecycle lifecycle,
+        RunLoop loop,
+        ByteString bootId) {
+
+    public static NodeContext of(NodeSettings settings, NodeServices services, NodeThreads threads) {
+        return new NodeContext(
+                settings,
+                services,
+                threads,
+                new Lifecycle(settings.logPrefix(), threads, settings.shareOfGrace(1)),
+                new RunLoop(threads.loop().createWorker(), threads.nanoTime()),
+                bootId(threads.seed()));
+    }
+
+    private static ByteString bootId(long seed) {
+        byte[] bytes = new byte[16];
+        new SplittableRandom(seed).nextBytes(bytes);
+        return ByteString.copyFrom(bytes);
+    }
+
+    /** Tells subscribers, one after another. */
+    public SerialQueue signals() {
+        return lifecycle.signals();
+    }
+
+    public RaftConfig config() {
+        return settings.config();
+    }
+
+    public String groupId() {
+        return settings.groupId();
+    }
+
+    /** Records a measurement that concerns no single peer. */
+    public void record(Metric metric, long value) {
+        services.metrics().record(metric, groupId(), null, value);
+    }
+
+    /** Measures the time since then, if anybody wants to know: asking the clock takes as long as a short read. */
+    public void recordSince(Metric metric, long sinceNanos) {
+        if (services.metrics() != RaftMetrics.NONE) {
+            record(metric, nanoTime() - sinceNanos);
+        }
+    }
+
+    /** The monotonic clock. */
+    public long nanoTime() {
+        return threads.nanoTime().getAsLong();
+    }
+}

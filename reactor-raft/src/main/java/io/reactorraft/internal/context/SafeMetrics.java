@@ -1,0 +1,47 @@
+package io.reactorraft.internal.context;
+
+import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.RaftMetrics;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a meter's mistakes from the node: what it throws is logged once. Else a command could count as failed whose effect the state has.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+record SafeMetrics(RaftMetrics metrics, AtomicBoolean said) implements RaftMetrics {
+    private static final Logger LOG = LoggerFactory.getLogger(SafeMetrics.class);
+
+    static RaftMetrics of(RaftMetrics metrics) {
+        return metrics == NONE || metrics instanceof SafeMetrics
+                ? metrics
+                : new SafeMetrics(metrics, new AtomicBoolean());
+    }
+
+    @Override
+    public void record(Metric metric, String groupId, @Nullable String peerId, long value) {
+        try {
+            metrics.record(metric, groupId, peerId, value);
+        } catch (RuntimeException broken) {
+            warnOnce(broken);
+        }
+    }
+
+    @Override
+    public void forget(String groupId, String peerId) {
+        try {
+            metrics.forget(groupId, peerId);
+        } catch (RuntimeException broken) {
+            warnOnce(broken);
+        }
+    }
+
+    private void warnOnce(RuntimeException broken) {
+        if (!said.getAndSet(true)) {
+            LOG.warn("the metrics throw, and lack what they throw at; this is said once", broken);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.reactorraft.internal.directory;
+
+import io.reactorraft.proto.Member;
+import io.reactorraft.spi.Procedures;
+import java.util.ServiceLoader;
+
+/** What messages advise, in the words of the program that runs the node: see {@link Procedures}. */
+public final class Advice {
+    private static volatile Procedures procedures = new Procedures() {};
+
+    private Advice() {}
+
+    /** Looks for the program's words. That reads the class path, so it happens when a node is built. */
+    public static void load() {
+        ServiceLoader.load(Procedures.class, Advice.class.getClassLoader())
+                .findFirst()
+                .ifPresent(found -> procedures = found);
+    }
+
+    /** How to have a member back that was removed, at the address that it shows. */
+    public static String add(Member member) {
+        return procedures.add(member.getId(), member.getAddressesCount() == 0 ? "HOST:PORT" : member.getAddresses(0));
+    }
+
+    /** How to save the state of a member that is quarantined. */
+    public static String save() {
+        return procedures.saveState();
+    }
+
+    /** How to have the group expect a member with an empty data directory. */
+    public static String replace(String id) {
+        return procedures.replace(id);
+    }
+
+    /** How to have a survivor go on alone. */
+    public static String forceNewCluster(String id, long lastIndex) {
+        return procedures.forceNewCluster(id, lastIndex);
+    }
+}

@@ -1,0 +1,61 @@
+package io.reactorraft.internal.directory;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.proto.HelloReply.Verdict;
+import io.reactorraft.proto.Member;
+import io.reactorraft.replicated.Roster;
+import io.reactorraft.spi.Transport.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/** What a group has against a peer, by its members and all disks that its log has named. */
+public final class PeerVerdict {
+
+    private PeerVerdict() {}
+
+    /** What the group has against this peer, by its id and the data id of its handshake; null: nothing. */
+    public static @Nullable Refusal judge(Roster roster, Member peer) {
+        String id = peer.getId();
+        Member known = roster.members().get(id);
+        Member gone = roster.removed().get(id);
+        boolean isUsed = roster.hasSeen(peer.getDataId());
+        if (known != null) {
+            boolean another = known.getDataId().isEmpty() ? isUsed : isAnother(known.getDataId(), peer.getDataId());
+            return another
+                    ? new Refusal(
+                            Verdict.WIPED,
+                            "the group knows '" + id
+                                    + "' by another data directory: bring the old one back or, if it is lost, have the member"
+                                    + " replaced (" + Advice.replace(id) + ") and start it with an empty one")
+                    : null;
+        }
+        Member left = roster.beginnings().leftBehind().get(id);
+        if (left != null && !isAnother(left.getDataId(), peer.getDataId())) {
+            return new Refusal(
+                    Verdict.WRONG_GENERATION,
+                    "the group began anew without '" + id + "', as generation " + roster.generation()
+                            + ": its data directory stays as it is, and an empty one may join");
+        }
+        // A removed founder with an empty disk would found the group once more.
+        // So its id is refused, whatever its disk, until the group wants it back.
+        return isUsed || (gone != null && !roster.isToCome(id))
+                ? new Refusal(
+                        Verdict.REMOVED,
+                        (gone != null
+                                        ? "'" + id + "' was removed from the group: its data directory"
+                                        : "the data directory of '" + id + "' was another member's before, and")
+                                + " is not to be used again; to have '" + id + "' in the group, add it first ("
+                                + Advice.add(gone == null || peer.getAddressesCount() > 0 ? peer : gone)
+                                + "), and start it with an empty one")
+                : null;
+    }
+
+    /** Whether it is a member, by the very disk that the log names, or the first that it shows. */
+    public static boolean knows(Roster roster, Member peer) {
+        return roster.members().containsKey(peer.getId()) && judge(roster, peer) == null;
+    }
+
+    /** Whether this is another disk than the one that the log has noted. If it has noted none, any disk is right. */
+    public static boolean isAnother(ByteString noted, ByteString shown) {
+        return !noted.isEmpty() && !noted.equals(shown);
+    }
+}

@@ -1,0 +1,189 @@
+package io.reactorraft.internal.leadership;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.RaftException;
+import io.reactorraft.core.RaftRole;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.Status;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.spi.Metric;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when this leader hands leadership over, and to which voter (thesis §3.10). A leader hands over
+ *
+ * <ul>
+ *   <li>because it is not fit to lead ({@link NodeFitness}), as decided here once a tick;
+ *   <li>because it has lost its vote. If all voters are new, none could take over before;
+ *   <li>because its node stops, or a follower's disk has lost entries: {@link #toAnyVoter};
+ *   <li>because somebody names the next leader, or it is to lose its own vote ({@code MembershipPlan}): {@link #to}.
+ * </ul>
+ *
+ * <p><b>Threads.</b> Loop only.
+ */
+public final class LeadershipHandover {
+    private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandover.class);
+
+    /** The pause between handovers if the state machine is at fault. It may fail on all members alike, and leadership would run in circles. */
+    static final long BETWEEN_HANDOVERS_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Handovers that a leader with a stalled disk tries. Then it falls silent, so that the others elect a leader. */
+    static final int MOST_HANDOVERS = 2;
+
+    private final NodeContext node;
+    private final MemberDirectory members;
+    private final NodeFitness health;
+    private final List<String> heirs = new ArrayList<>(); // to whom leadership was handed, the latest last
+    private List<Alarm> warnedOf = List.of();
+    private @Nullable Long handedOverNanos;
+    private @Nullable Long triedAsLearnerNanos;
+    private int handoversWhileStalled;
+    private boolean silent;
+
+    public LeadershipHandover(NodeContext node, MemberDirectory members, NodeFitness health) {
+        this.node = node;
+        this.members = members;
+        this.health = health;
+    }
+
+    /** Once a tick: an unfit leader hands over, or falls silent if nobody can take over. */
+    public void tick(RawNode core) {
+        if (!health.isDiskStalled()) {
+            handoversWhileStalled = 0;
+        }
+        boolean leads = core.role() == RaftRole.LEADER;
+        if (leads && isDue(node.nanoTime(), () -> otherVoters(core).anyMatch(LeadershipHandover::isActive))) {
+            if (!health.alarms().equals(warnedOf)) {
+                warnedOf = health.alarms();
+                LOG.warn(
+                        "{} hands leadership over if it can: {}",
+                        node.settings().logPrefix(),
+                        warnedOf);
+            }
+            toAnyVoter(core);
+        }
+        if (leads && isLearner(core) && mayTryAgainAsLearner(node.nanoTime())) {
+            toAnyVoter(core);
+        }
+        // A successor may need entries that can only be read from the disk that hangs. Others hold them, too, and elect
+        // one of their own.
+        boolean inVain = leads && handoversWhileStalled > MOST_HANDOVERS;
+        silent = inVain && (silent || areOthersEnough(core));
+    }
+
+    private boolean isLearner(RawNode core) {
+        Status.PeerProgress self = core.progress().get(node.settings().id());
+        return self != null && self.learner();
+    }
+
+    /** A transfer stops writes for up to an election timeout. At least another one passes before the next transfer. */
+    private boolean mayTryAgainAsLearner(long nowNanos) {
+        Long last = triedAsLearnerNanos;
+        if (last != null
+                && nowNanos - last < 2 * node.config().electionTimeout().toNanos()) {
+            return false;
+        }
+        triedAsLearnerNanos = nowNanos;
+        return true;
+    }
+
+    /**
+     * Whether an unfit leader should hand over now.
+     *
+     * @param hasHeir whether a voter is there that could take over
+     */
+    boolean isDue(long nowNanos, BooleanSupplier hasHeir) {
+        if (health.isFitToLead()) {
+            return false;
+        }
+        long pause = health.mayCampaign()
+                ? BETWEEN_HANDOVERS_NANOS
+                : node.config().electionTimeout().toNanos();
+        Long last = handedOverNanos;
+        if ((last != null && nowNanos - last < pause) || !hasHeir.getAsBoolean()) {
+            return false;
+        }
+        handedOverNanos = nowNanos;
+        handoversWhileStalled += health.isDiskStalled() ? 1 : 0;
+        node.record(Metric.HANDOVERS, 1);
+        return true;
+    }
+
+    /**
+     * This node stands for election by itself, because there is no leader: the one to which it handed over is gone. So it hands over
+     * again at once. A leader that was handed leadership by another one keeps its pause: the other may be as unfit.
+     */
+    public void standsForElection() {
+        handedOverNanos = null;
+    }
+
+    /** Whether this leader sends nothing any more, so that the others elect one of their own. */
+    public boolean isSilent() {
+        return silent;
+    }
+
+    /**
+     * Hands leadership to a voter that can be reached, if this node leads and there is one. Voters have their turns: one that was
+     * handed leadership before would not, or could not, keep it. Of those that never had it the one with the longest log is next.
+     */
+    public void toAnyVoter(RawNode core) {
+        if (core.role() != RaftRole.LEADER) {
+            return;
+        }
+        otherVoters(core)
+                .max(Comparator.<Map.Entry<String, Status.PeerProgress>, Boolean>comparing(LeadershipHandover::isActive)
+                        .thenComparing(voter -> -heirs.indexOf(voter.getKey()))
+                        .thenComparingLong(voter -> voter.getValue().match()))
+                .map(Map.Entry::getKey)
+                .ifPresent(next -> {
+                    heirs.retainAll(otherVoters(core).map(Map.Entry::getKey).toList());
+                    heirs.remove(next);
+                    heirs.add(next);
+                    core.transferLeadership(next);
+                });
+    }
+
+    /** Hands leadership to this voter. Answers why that cannot be, or null if it has begun. */
+    public @Nullable RaftException to(RawNode core, String id) {
+        if (core.role() != RaftRole.LEADER) {
+            return new RaftException.NotLeader(node.settings().id() + " does not lead", members.find(core.leaderId()));
+        }
+        Map<String, Status.PeerProgress> known = core.progress();
+        Status.PeerProgress heir = known.get(id);
+        if (heir == null) {
+            return new RaftException.Rejected(
+                    "there is no member '" + id + "'; members: " + String.join(", ", new TreeSet<>(known.keySet())));
+        }
+        if (heir.learner()) {
+            return new RaftException.Rejected("'" + id + "' is a learner and cannot lead: promote it first");
+        }
+        core.transferLeadership(id);
+        return null;
+    }
+
+    private boolean areOthersEnough(RawNode core) {
+        long others = otherVoters(core).count();
+        return otherVoters(core).filter(LeadershipHandover::isActive).count() > (others + 1) / 2;
+    }
+
+    private Stream<Map.Entry<String, Status.PeerProgress>> otherVoters(RawNode core) {
+        return core.progress().entrySet().stream()
+                .filter(each -> !each.getKey().equals(node.settings().id()))
+                .filter(each -> !each.getValue().learner());
+    }
+
+    private static boolean isActive(Map.Entry<String, Status.PeerProgress> voter) {
+        return voter.getValue().recentActive();
+    }
+}

@@ -1,0 +1,116 @@
+package io.reactorraft.internal.leadership;
+
+import io.reactorraft.core.RaftRole;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Has a follower forget a leader that is lost, in two cases that the core cannot see.
+ *
+ * <p><b>The leader's process is gone</b>, as the transport says. The follower need not wait for an election timeout. It forgets
+ * the leader, so that it gives others its pre-vote, and soon stands for election itself, by an ordinary pre-campaign. That changes
+ * no term unless a majority misses the leader, too (thesis §9.6). So a mistake, of a firewall for instance, costs some messages
+ * and nothing else. Members take turns by their rank, and each waits until all have had theirs before it tries again.
+ *
+ * <p><b>Nothing has come from the leader for two election timeouts.</b> Most followers have asked for votes by then. One that has
+ * yet to apply a change of the members may not, and would refuse others its vote.
+ *
+ * <p><b>Threads.</b> Loop only, but for {@link #heard} and {@link #gone}.
+ */
+public final class LostLeader {
+
+    static final Duration FIRST_WAIT = Duration.ofMillis(20);
+
+    /**
+     * Longer than the time between two members' hearing of the same death, which is up to 50 ms on a busy machine. Two that stand
+     * at the same moment split the vote, and then wait for an election timeout.
+     */
+    static final Duration WAIT_A_RANK = Duration.ofMillis(100);
+
+    static final int MAX_ATTEMPTS = 5;
+
+    private final NodeContext node;
+    private final MemberDirectory members;
+    private final NodeFitness health;
+    private volatile long heardNanos;
+    private volatile boolean hasLongLease;
+    private boolean silent;
+    private long episode;
+
+    public LostLeader(NodeContext node, MemberDirectory members, NodeFitness health) {
+        this.node = node;
+        this.members = members;
+        this.health = health;
+        this.heardNanos = node.nanoTime();
+    }
+
+    /** A message came in. Any thread. */
+    public void heard(Message message) {
+        if (message.getType() == MessageType.MSG_HEARTBEAT) {
+            hasLongLease = message.getHeartbeatRound() != 0 && message.getPromiseNanos() == 0;
+        }
+        switch (message.getType()) {
+            case MSG_APPEND, MSG_HEARTBEAT, MSG_SNAPSHOT -> heardNanos = node.nanoTime();
+            default -> {}
+        }
+    }
+
+    /** Once a tick: forgets a leader that is silent. */
+    public void tick(RawNode core) {
+        long patience = 2 * node.config().electionTimeout().toNanos();
+        boolean wasSilent = silent;
+        silent = core.role() == RaftRole.FOLLOWER
+                && !core.leaderId().isEmpty()
+                && node.nanoTime() - heardNanos > patience;
+        if (silent && wasSilent) { // else this process may have stood still itself, and has yet to read what came
+            core.forgetLeader();
+        }
+    }
+
+    /** The process of this peer is gone. Any thread. */
+    public void gone(String peerId) {
+        node.loop().post(core -> gone(core, peerId));
+    }
+
+    private void gone(RawNode core, String peerId) {
+        Set<String> voters = members.roster().voters();
+        boolean followed = core.role() == RaftRole.FOLLOWER && core.leaderId().equals(peerId);
+        // The lease of a leader of commit 20b1e42 or df2b4c16 rests on it that nobody forgets it before an election
+        // timeout has passed.
+        if (!followed || hasLongLease || !voters.contains(node.settings().id()) || !health.mayVote()) {
+            return;
+        }
+        core.forgetLeader();
+        TreeSet<String> candidates = new TreeSet<>(voters);
+        candidates.remove(peerId);
+        int rank = candidates.headSet(node.settings().id()).size();
+        Duration round = WAIT_A_RANK.multipliedBy(candidates.size());
+        long mine = ++episode;
+        node.loop()
+                .postLater(FIRST_WAIT.plus(WAIT_A_RANK.multipliedBy(rank)), later -> campaign(later, mine, 1, round));
+    }
+
+    private void campaign(RawNode core, long which, int attempt, Duration round) {
+        boolean isOver = which != episode || !core.leaderId().isEmpty() || !mayCampaignEarly();
+        if (isOver) {
+            return;
+        }
+        if (core.role() != RaftRole.CANDIDATE) { // one that has its pre-votes already is not to give them up
+            core.campaign();
+        }
+        if (attempt < MAX_ATTEMPTS) {
+            node.loop().postLater(round, later -> campaign(later, which, attempt + 1, round));
+        }
+    }
+
+    /** A node that could not lead well leaves it to the others for an election timeout. */
+    private boolean mayCampaignEarly() {
+        return health.mayVote() && health.isFitToLead();
+    }
+}

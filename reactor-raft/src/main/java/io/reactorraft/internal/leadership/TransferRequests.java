@@ -1,0 +1,90 @@
+package io.reactorraft.internal.leadership;
+
+import io.reactorraft.Leadership;
+import io.reactorraft.Member;
+import io.reactorraft.RaftException;
+import io.reactorraft.RaftNode;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.proposal.PeerCalls;
+import io.reactorraft.proto.ForwardRequest;
+import java.time.Duration;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.SynchronousSink;
+
+/**
+ * Carries out {@link RaftNode#transferLeadership}: asks the leader, which may be another member, and waits until the named
+ * member is seen to lead. {@link LeadershipHandover} does the leader's part. Any thread.
+ */
+public final class TransferRequests {
+    private final NodeContext node;
+    private final MemberDirectory members;
+    private final LeadershipBroadcaster leadership;
+    private final LeadershipHandover handover;
+
+    public TransferRequests(
+            NodeContext node, MemberDirectory members, LeadershipBroadcaster leadership, LeadershipHandover handover) {
+        this.node = node;
+        this.members = members;
+        this.leadership = leadership;
+        this.handover = handover;
+    }
+
+    /** Hands leadership to {@code toId}, whichever member leads now. Completes once {@code toId} is seen to lead. */
+    public Mono<Leadership> transfer(String toId) {
+        Mono<Void> begun = Mono.defer(() -> {
+            String leaderId = leadership.latest().leaderId();
+            Member leader = leaderId == null ? null : members.find(leaderId);
+            return leader == null || leader.id().equals(node.settings().id()) ? begin(toId) : ask(leader, toId);
+        });
+        return node.lifecycle()
+                .whileRunning(() -> watch(toId, begun))
+                .switchIfEmpty(Mono.error(node.lifecycle()::why))
+                .publishOn(node.signals());
+    }
+
+    /** Begins it if this node leads. An error says why not. */
+    public Mono<Void> begin(String toId) {
+        return node.loop().ask((core, sink) -> {
+            RaftException refused = handover.to(core, toId);
+            if (refused == null) {
+                sink.success();
+            } else {
+                sink.error(refused);
+            }
+        });
+    }
+
+    private Mono<Leadership> watch(String toId, Mono<Void> begun) {
+        Duration patience = node.config().electionTimeout().multipliedBy(2);
+        return Mono.defer(() -> {
+            long since = leadership.latest().term();
+            Mono<Leadership> seen = leadership
+                    .flux()
+                    .<Leadership>handle((each, sink) -> judge(each, toId, since, sink))
+                    .next();
+            return begun.then(seen)
+                    .timeout(
+                            patience,
+                            Mono.error(() -> new RaftException.OutcomeUnknown("'" + toId
+                                    + "' did not show as leader within " + patience + "; it may still take over")),
+                            node.threads().timers());
+        });
+    }
+
+    private void judge(Leadership each, String toId, long since, SynchronousSink<Leadership> sink) {
+        String leader = each.leaderId();
+        if (toId.equals(leader)) {
+            sink.next(each);
+        } else if (leader != null && each.term() > since) {
+            sink.error(new RaftException.NotLeader(
+                    "'" + leader + "' leads now, instead of '" + toId + "'", members.find(leader)));
+        }
+    }
+
+    private Mono<Void> ask(Member leader, String toId) {
+        ForwardRequest.Builder request = ForwardRequest.newBuilder().setTransferTo(toId);
+        return PeerCalls.askLeader(node, members, leader, request, "it may still hand over")
+                .then();
+    }
+}

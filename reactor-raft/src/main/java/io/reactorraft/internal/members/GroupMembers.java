@@ -1,0 +1,161 @@
+package io.reactorraft.internal.members;
+
+import io.reactorraft.Membership;
+import io.reactorraft.RaftException;
+import io.reactorraft.core.RaftRole;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.directory.PeerVerdict;
+import io.reactorraft.internal.leadership.LeadershipBroadcaster;
+import io.reactorraft.internal.leadership.LeadershipHandover;
+import io.reactorraft.internal.peers.Departure;
+import io.reactorraft.internal.peers.PeerWatch;
+import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.proto.Member;
+import io.reactorraft.proto.MemberRequest;
+import io.reactorraft.replicated.Roster;
+import java.time.Duration;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
+
+/** A node's part in who belongs to its group: it asks to be let in, and changes the members where it leads. */
+public final class GroupMembers {
+    private final NodeContext node;
+    private final NodeSettings settings;
+    private final MemberDirectory directory;
+    private final Departure departure;
+    private final MembershipClient client;
+    private final MembershipChanges changes;
+    private final OwnAddress ownAddress;
+    private final Disposable.Swap joining = Disposables.swap();
+    private volatile boolean isToJoin;
+    private boolean asks;
+
+    public GroupMembers(
+            NodeContext node,
+            MemberDirectory directory,
+            LeadershipBroadcaster broadcaster,
+            PeerWatch peerWatch,
+            PendingProposals<?> proposals,
+            LeadershipHandover handover) {
+        this.node = node;
+        this.settings = node.settings();
+        this.directory = directory;
+        this.departure = peerWatch.departure();
+        this.client = new MembershipClient(node, directory, broadcaster, peerWatch, this::changeMembers);
+        this.changes = new MembershipChanges(
+                settings,
+                proposals::proposeOwn,
+                directory,
+                handover,
+                node.threads().wallClock());
+        this.ownAddress = new OwnAddress(node, directory, client);
+    }
+
+    /** What applications see of it. */
+    public Membership membership() {
+        return client;
+    }
+
+    /** Changes the members if this node leads. A request to join that came from the newcomer itself is passed on to the leader. */
+    public Mono<Void> changeMembers(MemberRequest request, long limitNanos) {
+        boolean joins = request.getKind() == MemberRequest.Kind.JOIN;
+        if (joins && isToJoin) {
+            return Mono.error(new IllegalStateException("'" + settings.id() + "' belongs to no group itself"));
+        }
+        if (joins && !request.getRelayed()) {
+            return client.passOn(request.toBuilder().setRelayed(true).build(), limitNanos)
+                    .then();
+        }
+        Mono<Void> asked =
+                node.loop().ask((core, sink) -> changes.request(core, request, node.nanoTime() + limitNanos, sink));
+        return client.callBack(request)
+                .then(asked)
+                .timeout(
+                        Duration.ofNanos(limitNanos).plus(node.config().electionTimeout()),
+                        Mono.error(() -> new RaftException.OutcomeUnknown("the node is stopping, or its loop hangs")),
+                        node.threads().timers());
+    }
+
+    /** At every tick of this node's leadership. Loop only. */
+    public void lead(RawNode core) {
+        changes.advance(core, node.nanoTime());
+    }
+
+    /** Whether somebody waits for this leader to change the members. Loop only. */
+    public boolean awaitsTick() {
+        return changes.isBusy();
+    }
+
+    /** At every tick. Loop only. */
+    public void tick(RawNode core) {
+        if (core.role() != RaftRole.LEADER) {
+            changes.leadershipLost();
+        }
+        if (isToJoin && core.leaderId().isEmpty() != asks) {
+            askOrWait(!asks);
+        }
+        ownAddress.tick(core);
+    }
+
+    /** The loop begins. A node without a group asks to be let in, as soon as peers can reach it. Loop only. */
+    public void begin(boolean toJoin) {
+        if (toJoin) {
+            isToJoin = true;
+            asks = true;
+            joining.update(ask(settings.isFounder()));
+        }
+    }
+
+    /** @param patient whether to wait for a leader however long there is none */
+    private Disposable ask(boolean patient) {
+        return Mono.delay(Duration.ZERO, node.threads().timers()) // not before the group receives, and not on the loop
+                .then(Mono.defer(() -> new Joining(node, directory.ownDataId()).run()))
+                .retryWhen(Retry.indefinitely().filter(each -> patient && each instanceof RaftException.NotLeader))
+                .subscribe(nothing -> {}, this::notLetIn);
+    }
+
+    /**
+     * A leader talks only to nodes that it has let in, so the entry that says so is on its way. If the leader falls silent this node
+     * asks again: it may have been removed since, and nobody else would tell it.
+     */
+    private void askOrWait(boolean ask) {
+        asks = ask;
+        joining.update(ask ? ask(true) : Disposables.disposed());
+    }
+
+    /** The refusal counts unless a leader talks to this node by now, which shows that it was let in. */
+    private void notLetIn(Throwable why) {
+        boolean posted = node.loop().post(core -> {
+            if (core.leaderId().isEmpty()) {
+                node.lifecycle().fail(why);
+            } else {
+                asks = false;
+            }
+        });
+        if (!posted) {
+            node.lifecycle().fail(why);
+        }
+    }
+
+    /** This node may have joined or left with this change. Loop only. */
+    public void membersChanged(Roster roster) {
+        Member here = roster.members().get(settings.id());
+        if (here != null && !PeerVerdict.isAnother(here.getDataId(), directory.ownDataId())) {
+            isToJoin = false;
+            joining.dispose(); // it is in, whatever becomes of the answer
+        }
+        departure.membersChanged(roster);
+    }
+
+    /** Nobody is to wait any more. Loop only. */
+    public void end() {
+        joining.dispose();
+        ownAddress.end();
+        changes.leadershipLost();
+    }
+}

@@ -1,0 +1,77 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.internal.apply.ApplyListener;
+import io.reactorraft.internal.directory.Configurations;
+import io.reactorraft.internal.loop.Inbox;
+import io.reactorraft.internal.read.LeaseKeeping;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.replicated.Roster;
+import java.util.List;
+import reactor.core.publisher.Mono;
+
+/**
+ * What follows from work that the apply thread has done: the core hears of it, changes of the members take effect, and a snapshot
+ * may be due. Apply thread; the loop does what touches the core.
+ */
+final class AppliedWork implements ApplyListener {
+    private final NodeComponents<?, ?> parts;
+    private final LeaseKeeping leases;
+
+    AppliedWork(NodeComponents<?, ?> parts, LeaseKeeping leases) {
+        this.parts = parts;
+        this.leases = leases;
+    }
+
+    @Override
+    public void applied(Message work, List<Entry> changes, Roster roster) {
+        follow(changes, roster, core -> work.getResponsesList().forEach(core::step));
+        parts.snapshots().consider();
+    }
+
+    /** The changes take effect, so that the node can be elected. */
+    @Override
+    public void halted(List<Entry> changes, Roster roster, long index) {
+        follow(changes, roster, core -> core.configuredUpTo(index));
+    }
+
+    private void follow(List<Entry> changes, Roster roster, Inbox.Event then) {
+        Configurations configurations = parts.configurations();
+        parts.node().loop().post(core -> {
+            configurations.apply(core, changes, roster);
+            then.happenTo(core);
+            boolean hadNoLeases = leases.update(core);
+            if (hadNoLeases || !changes.isEmpty()) {
+                configurations.recognise(core);
+                configurations.leadAlone(core); // not before the change counts as applied: the core would refuse
+            }
+            parts.members().membersChanged(roster);
+        });
+    }
+
+    @Override
+    public Mono<Void> beforeRewind() {
+        return parts.snapshots().settle();
+    }
+
+    /** A member that reads of the time before it joined has acknowledged nothing. */
+    @Override
+    public void undid(long index, boolean isCertain) {
+        parts.node().loop().post(core -> {
+            if (parts.directory().knowsItself()) {
+                parts.health().undid(index, isCertain);
+            }
+        });
+    }
+
+    @Override
+    public void restored(SnapshotMetadata snapshot, Roster roster) {
+        parts.snapshots().beginsWith(snapshot);
+        parts.node().loop().post(core -> {
+            parts.configurations().membersChanged(roster);
+            parts.configurations().recognise(core);
+            parts.members().membersChanged(roster);
+        });
+    }
+}

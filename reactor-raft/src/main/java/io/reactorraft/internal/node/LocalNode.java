@@ -1,0 +1,178 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.Applied;
+import io.reactorraft.Consistency;
+import io.reactorraft.Ending;
+import io.reactorraft.Leadership;
+import io.reactorraft.Membership;
+import io.reactorraft.RaftNode;
+import io.reactorraft.RaftPart;
+import io.reactorraft.RaftStatus;
+import io.reactorraft.Session;
+import io.reactorraft.SnapshotMeta;
+import io.reactorraft.StateMachine;
+import io.reactorraft.internal.context.ErrorWatch;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.threads.NodeThreads;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * The node behind the API. Each method hands its call to the part of the node ({@link NodeComponents}) that does the work. {@link
+ * NodeStart} says how the node starts, and {@link NodeStop} how it ends.
+ */
+public final class LocalNode<C, R> implements RaftNode<C, R> {
+    private final NodeContext node;
+    private final NodeComponents<C, R> parts;
+    private final RaftPart<?, C, R> own;
+    private final ErrorWatch errors = new ErrorWatch();
+
+    public LocalNode(NodeSettings settings, NodeServices services, Machines<C, R> machines, NodeThreads threads) {
+        this.node = NodeContext.of(settings, errors.around(services), errors.around(threads));
+        this.parts = NodeComponents.of(node, machines);
+        this.own = LocalPart.ofApplication(parts);
+        errors.tell(node.lifecycle()::fail);
+        NodeStop.connect(parts);
+    }
+
+    @Override
+    public String id() {
+        return node.settings().id();
+    }
+
+    @Override
+    public String groupId() {
+        return node.groupId();
+    }
+
+    @Override
+    public RaftStatus status() {
+        return parts.status().latest();
+    }
+
+    @Override
+    public Mono<Void> start() {
+        return Mono.defer(() -> {
+            if (errors.begin()) {
+                node.lifecycle().closed().subscribe(ending -> errors.end(), failure -> errors.end());
+            }
+            return node.lifecycle().start();
+        });
+    }
+
+    @Override
+    public Mono<Void> ready() {
+        return node.lifecycle().ready();
+    }
+
+    @Override
+    public Mono<Void> stop() {
+        return parts.lastWork().thenStop();
+    }
+
+    @Override
+    public Mono<Ending> closed() {
+        return node.lifecycle().closed();
+    }
+
+    @Override
+    public Flux<Leadership> leadership() {
+        return parts.leadership().flux();
+    }
+
+    @Override
+    public <T> Flux<T> whileLeader(Function<? super Leadership, ? extends Publisher<? extends T>> work) {
+        return parts.leaderWork().whileLeader(work);
+    }
+
+    @Override
+    public <T> Mono<T> leaderOnly(Function<? super Leadership, ? extends Mono<? extends T>> work) {
+        return node.lifecycle().whileRunning(() -> parts.leaderWork().leaderOnly(work));
+    }
+
+    @Override
+    public Mono<Leadership> transferLeadership(String toId) {
+        if (toId.isBlank()) {
+            throw new IllegalArgumentException("leadership can only be handed to somebody: the id is empty");
+        }
+        return parts.transfer().transfer(toId);
+    }
+
+    @Override
+    public Mono<Applied<R>> propose(C command) {
+        return own.propose(command);
+    }
+
+    @Override
+    public Flux<Applied<R>> proposeAll(Publisher<? extends C> commands) {
+        return own.proposeAll(commands);
+    }
+
+    @Override
+    public Mono<Session<C, R>> session() {
+        return own.session();
+    }
+
+    @Override
+    public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
+        return LocalPart.of(parts, type);
+    }
+
+    @Override
+    public Mono<Void> skip(long index) {
+        return skip(index, Set.of());
+    }
+
+    @Override
+    public Mono<Void> skip(long index, Set<String> absentVoters) {
+        if (index < 1) {
+            throw new IllegalArgumentException("entries have an index of 1 and more, got " + index);
+        }
+        return parts.proposer().skip(index, absentVoters);
+    }
+
+    @Override
+    public boolean hasLeaseReads() {
+        return parts.applier().view().settings().leaseReads();
+    }
+
+    @Override
+    public Mono<Void> setLeaseReads(boolean on) {
+        return parts.proposer().setLeaseReads(on);
+    }
+
+    @Override
+    public Membership membership() {
+        return parts.members().membership();
+    }
+
+    @Override
+    public Mono<SnapshotMeta> snapshot() {
+        return node.lifecycle()
+                .whileRunning(() -> parts.snapshots().takeCurrent(parts.reader()))
+                .publishOn(node.signals());
+    }
+
+    @Override
+    public <T> Mono<T> read(Consistency consistency, Supplier<? extends @Nullable T> query) {
+        return parts.reader().read(consistency, index -> query.get());
+    }
+
+    @Override
+    public <T> Mono<T> inspect(Supplier<? extends @Nullable T> query) {
+        return parts.reader().inspect(index -> query.get());
+    }
+
+    @Override
+    public Mono<Long> readIndex(Consistency consistency) {
+        return parts.reader().read(consistency, index -> index);
+    }
+}

@@ -1,0 +1,93 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.Applied;
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftPart;
+import io.reactorraft.Session;
+import io.reactorraft.StateMachine;
+import io.reactorraft.internal.context.LastWork;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.proposal.CommandStream;
+import io.reactorraft.internal.proposal.LocalSession;
+import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.internal.proposal.Proposer;
+import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.state.Machine;
+import io.reactorraft.internal.state.PartState;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Proposes to one state machine of the node, and reads it. Any thread. */
+final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, C, R> {
+    private final NodeContext node;
+    private final Reader reader;
+    private final LastWork lastWork;
+    private final S state;
+    private final Proposer<C, R> proposer;
+
+    private LocalPart(NodeComponents<?, ?> parts, S state, Proposer<C, R> proposer) {
+        this.node = parts.node();
+        this.reader = parts.reader();
+        this.lastWork = parts.lastWork();
+        this.state = state;
+        this.proposer = proposer;
+    }
+
+    /** The application's own state. */
+    static <C, R> RaftPart<?, C, R> ofApplication(NodeComponents<C, R> parts) {
+        StateMachine<?, ?> state = parts.applier().machines().own().state();
+        @SuppressWarnings("unchecked") // the node has these types from it
+        StateMachine<C, R> own = (StateMachine<C, R>) state;
+        return new LocalPart<>(parts, own, parts.proposer());
+    }
+
+    /** The part whose state machine is of this type. */
+    @SuppressWarnings("unchecked") // the class says what its commands are, and the proposal names the part
+    static <S extends StateMachine<C, R>, C, R> RaftPart<S, C, R> of(NodeComponents<?, ?> parts, Class<S> type) {
+        List<PartState> found = parts.applier().machines().parts().stream()
+                .filter(part -> type.isInstance(part.machine().state()))
+                .toList();
+        if (found.size() != 1) {
+            throw new IllegalArgumentException(
+                    found.isEmpty()
+                            ? "this node has no part of the type " + type.getName()
+                                    + ": add one with RaftNodeBuilder.part(...)"
+                            : "several parts of this node are of the type " + type.getName() + ": "
+                                    + found.stream().map(PartState::name).toList());
+        }
+        Machine<C, R> machine = (Machine<C, R>) found.get(0).machine();
+        PendingProposals<R> proposals = (PendingProposals<R>) parts.proposals();
+        return new LocalPart<>(
+                parts, type.cast(machine.state()), new Proposer<>(parts.node(), machine, parts.applier(), proposals));
+    }
+
+    @Override
+    public Mono<Applied<R>> propose(C command) {
+        return proposer.propose(command);
+    }
+
+    @Override
+    public Flux<Applied<R>> proposeAll(Publisher<? extends C> commands) {
+        return new CommandStream<>(node, proposer, commands);
+    }
+
+    @Override
+    public Mono<Session<C, R>> session() {
+        return LocalSession.open(node, proposer);
+    }
+
+    @Override
+    public void beforeStop(Supplier<? extends Mono<?>> work) {
+        lastWork.add(work);
+    }
+
+    @Override
+    public <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query) {
+        return reader.read(consistency, index -> query.apply(state));
+    }
+}

@@ -1,0 +1,81 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.core.RawNode;
+import io.reactorraft.internal.bootstrap.NodeRecovery;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.Configurations;
+import io.reactorraft.internal.leadership.LostLeader;
+import io.reactorraft.internal.log.Eviction;
+import io.reactorraft.internal.log.LogQueue;
+import io.reactorraft.internal.loop.Ticker;
+import io.reactorraft.internal.read.LeaseKeeping;
+import reactor.core.Disposable;
+
+/**
+ * The last step of a start: makes the core and the parts that need it, and begins the loop. It says which parts of the
+ * node have their turn on the loop, and in which order. {@link TickWork} says what happens at each tick.
+ */
+final class LoopStart {
+    private final NodeContext node;
+    private final NodeComponents<?, ?> parts;
+    private final NodeRecovery recovery;
+    private final Disposable.Composite running;
+
+    /** What has to end with the node is added to {@code running}. */
+    LoopStart(NodeComponents<?, ?> parts, NodeRecovery recovery, Disposable.Composite running) {
+        this.node = parts.node();
+        this.parts = parts;
+        this.recovery = recovery;
+        this.running = running;
+    }
+
+    /** On the loop's thread: from here on the core lives. */
+    TickWork begin(Ticker ticker) {
+        RawNode core = recovery.core(node.threads().seed());
+        Configurations configurations = parts.configurations();
+        LeaseKeeping leases = new LeaseKeeping(node, parts.applier(), core);
+        AppliedWork applied = new AppliedWork(parts, leases);
+        parts.applier().begin(applied);
+        if (parts.applier().view().index() > 0) {
+            configurations.beginWith(parts.applier().view().roster());
+            configurations.recognise(core);
+        }
+        parts.status().begin(core);
+        parts.peers().begin();
+        parts.members().begin(recovery.isToJoin());
+
+        LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
+        MessageFilter filter = new MessageFilter(parts);
+        LogQueue log = new LogQueue(node, filter::maySend, parts.applier());
+        PeerSurvey survey = new PeerSurvey(parts);
+        TickWork ticks = new TickWork(parts, ticker, leases, log, lostLeader, survey);
+        node.loop()
+                .begin(
+                        core,
+                        new LeadershipWatch(parts),
+                        survey,
+                        parts.proposals(),
+                        parts.reads(),
+                        parts.status(),
+                        new Eviction(node),
+                        ticks);
+        HeldMessages messages = new HeldMessages(parts, filter, log);
+        ReadyPipeline pipeline = new ReadyPipeline(parts, messages, log);
+        node.loop().readies().subscribe(pipeline);
+        leases.begin(core);
+        running.add(pipeline);
+        running.add(() -> messages.release(core));
+        running.add(log::writeNotice);
+        join(filter, lostLeader);
+        return ticks;
+    }
+
+    /** Nobody is dialled before the group has joined the transport: its handshakes tell a cloned disk from the original. */
+    private void join(MessageFilter filter, LostLeader lostLeader) {
+        PeerGate gate = new PeerGate(parts, filter, lostLeader, new PeerRequests<>(parts, recovery));
+        running.add(node.services().transport().join(node.groupId(), gate));
+        if (parts.applier().view().index() > 0) {
+            parts.configurations().dial();
+        }
+    }
+}

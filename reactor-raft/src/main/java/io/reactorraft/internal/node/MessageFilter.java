@@ -1,0 +1,78 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.RaftStatus;
+import io.reactorraft.internal.directory.Configurations;
+import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.internal.leadership.LeadershipHandover;
+import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.peers.PeerWatch;
+import io.reactorraft.internal.status.NodeStatus;
+import io.reactorraft.proto.Message;
+
+/** Decides which messages of the core's may leave this node, and which messages of peers may come in. */
+final class MessageFilter {
+    private final String selfId;
+    private final NodeStatus status;
+    private final NodeFitness health;
+    private final LeadershipHandover handover;
+    private final PeerWatch peers;
+    private final Configurations configurations;
+
+    MessageFilter(NodeComponents<?, ?> parts) {
+        this.selfId = parts.node().settings().id();
+        this.status = parts.status();
+        this.health = parts.health();
+        this.handover = parts.handover();
+        this.peers = parts.peers();
+        this.configurations = parts.configurations();
+    }
+
+    /** Whether a peer's message may come in. Any thread. */
+    boolean mayReceive(Message message) {
+        return switch (message.getType()) {
+            case MSG_TIMEOUT_NOW -> health.mayCampaign(); // an unfit node does not campaign, whoever asks it to
+            case MSG_VOTE, MSG_PRE_VOTE -> mayVote();
+            case MSG_APPEND, MSG_HEARTBEAT, MSG_SNAPSHOT -> isOfThisGroup(message.getFrom());
+            default -> true;
+        };
+    }
+
+    /**
+     * A node with an empty log votes for nobody: it has yet to read who the members are. Nor does one that holds nothing but the
+     * first entry and is refused by its peers: commit {@code 20b1e42} wrote that entry on emptied disks, too.
+     */
+    private boolean mayVote() {
+        long last = status.latest().lastIndex();
+        return last > Genesis.INDEX || (last == Genesis.INDEX && !peers.isRefused());
+    }
+
+    /**
+     * Nobody becomes a member, let alone the leader, without the only voter. So a leader that the only voter has never heard of
+     * belongs to another group of the same name. This serves leaders of commit {@code 20b1e42}: later ones show their group in the
+     * handshake.
+     */
+    private boolean isOfThisGroup(String leaderId) {
+        RaftStatus now = status.latest();
+        boolean knowsAll = now.leadership().leading() || now.appliedIndex() == now.lastIndex();
+        boolean isStranger = knowsAll && now.lastIndex() > Genesis.INDEX && configurations.isStranger(leaderId);
+        if (isStranger) {
+            peers.claimedBy(leaderId);
+        }
+        return !isStranger;
+    }
+
+    /**
+     * Whether a message of the core's may leave. Peers take messages from their sender alone, and close the connection of a node
+     * that passes on what another member has asked, as the core would. That member asks the next leader itself.
+     *
+     * <p>On the loop; for responses that promise something durable, on the log's thread.
+     */
+    boolean maySend(Message message) {
+        return message.getFrom().equals(selfId)
+                && switch (message.getType()) {
+                    case MSG_PRE_VOTE -> health.mayCampaign();
+                    case MSG_APPEND, MSG_HEARTBEAT -> !handover.isSilent();
+                    default -> true;
+                };
+    }
+}

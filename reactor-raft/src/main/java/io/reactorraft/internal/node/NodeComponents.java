@@ -1,0 +1,85 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.context.LastWork;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.Configurations;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.leadership.LeaderWork;
+import io.reactorraft.internal.leadership.LeadershipBroadcaster;
+import io.reactorraft.internal.leadership.LeadershipHandover;
+import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.TransferRequests;
+import io.reactorraft.internal.members.GroupMembers;
+import io.reactorraft.internal.peers.PeerWatch;
+import io.reactorraft.internal.proposal.GroupClock;
+import io.reactorraft.internal.proposal.PendingProposals;
+import io.reactorraft.internal.proposal.Proposer;
+import io.reactorraft.internal.read.PendingReads;
+import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.snapshot.SnapshotTaker;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.status.NodeStatus;
+
+/**
+ * The parts of a node that exist from its construction to its end, and how they are connected. Requests may reach them
+ * before the log is recovered, and wait there. {@link LoopStart} adds the parts that need the core.
+ */
+record NodeComponents<C, R>(
+        NodeContext node,
+        MemberDirectory directory,
+        Configurations configurations,
+        LeadershipBroadcaster leadership,
+        LeaderWork leaderWork,
+        Applier<C, R> applier,
+        GroupClock clock,
+        PendingProposals<R> proposals,
+        Proposer<C, R> proposer,
+        SnapshotTaker snapshots,
+        PendingReads reads,
+        Reader reader,
+        NodeFitness health,
+        LeadershipHandover handover,
+        TransferRequests transfer,
+        NodeStatus status,
+        PeerWatch peers,
+        GroupMembers members,
+        LastWork lastWork) {
+
+    static <C, R> NodeComponents<C, R> of(NodeContext node, Machines<C, R> machines) {
+        MemberDirectory directory = new MemberDirectory(node.settings().self());
+        Configurations configurations = new Configurations(node, directory);
+        LeadershipBroadcaster leadership = new LeadershipBroadcaster(node.groupId(), node.signals());
+        Applier<C, R> applier = new Applier<>(node, machines);
+        GroupClock clock = new GroupClock(
+                node.threads().wallClock(),
+                node.threads().nanoTime(),
+                () -> applier.view().timeMillis());
+        PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock);
+        PendingReads reads = new PendingReads(node, directory, applier);
+        NodeFitness health = new NodeFitness(node);
+        LeadershipHandover handover = new LeadershipHandover(node, directory, health);
+        NodeStatus status = new NodeStatus(node, directory, leadership, applier, health, clock);
+        PeerWatch peers = new PeerWatch(node, directory, configurations, status, handover);
+        return new NodeComponents<>(
+                node,
+                directory,
+                configurations,
+                leadership,
+                new LeaderWork(leadership, directory),
+                applier,
+                clock,
+                proposals,
+                new Proposer<>(node, machines.own(), applier, proposals),
+                new SnapshotTaker(node, applier),
+                reads,
+                new Reader(node, applier, reads),
+                health,
+                handover,
+                new TransferRequests(node, directory, leadership, handover),
+                status,
+                peers,
+                new GroupMembers(node, directory, leadership, peers, proposals, handover),
+                new LastWork(node));
+    }
+}

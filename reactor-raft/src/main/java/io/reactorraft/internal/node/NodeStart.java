@@ -1,0 +1,108 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.internal.bootstrap.FirstMembers;
+import io.reactorraft.internal.bootstrap.NodeRecovery;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.loop.Ticker;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+
+/**
+ * How a node starts:
+ *
+ * <pre>
+ *   {@link NodeRecovery}: open the log, bind the port
+ *      ▶ {@link FirstMembers}: find the group, if this is one of its first members and has never been in it
+ *      ▶ {@code SnapshotTaker.recover}: bring the state to the newest snapshot
+ *      ▶ {@link LoopStart}: begin the loop
+ * </pre>
+ *
+ * <p>A node has started once its port is bound and its loop runs. It does not wait for its group: one that searches for its group
+ * has started, too.
+ */
+final class NodeStart<C, R> implements Disposable {
+    private final NodeContext node;
+    private final NodeComponents<C, R> parts;
+    private final NodeRecovery recovery;
+    private final Ticker ticker;
+    private final Disposable.Composite running = Disposables.composite();
+    private volatile boolean searches;
+    private @Nullable TickWork ticks; // on the loop's thread
+
+    NodeStart(NodeComponents<C, R> parts) {
+        this.node = parts.node();
+        this.parts = parts;
+        this.recovery = new NodeRecovery(
+                node, parts.directory(), parts.applier().view().program().stateVersion());
+        this.ticker = new Ticker(
+                node.loop().worker(),
+                node.config().heartbeatInterval(),
+                node.threads().nanoTime(),
+                this::tickIsDue);
+    }
+
+    Mono<Void> run() {
+        NodeSettings settings = node.settings();
+        // Most clusters keep the default name, and a process may run nodes of several.
+        String group = settings.clusterId() + '/' + settings.groupId() + settings.members();
+        parts.applier().machines().take(group, settings.logPrefix());
+        running.add(ticker);
+        ticker.begin();
+        return recovery.open().then(Mono.defer(() -> recovery.isToFindItsGroup() ? findGroup() : restoreAndBegin()));
+    }
+
+    private Mono<Void> findGroup() {
+        FirstMembers others = new FirstMembers(node, recovery, parts.peers()::met);
+        Mono<Void> found = others.find()
+                .flatMap(first -> first.map(recovery::begin).orElse(Mono.empty()))
+                .then(Mono.defer(this::restoreAndBegin));
+        if (others.isAlone()) {
+            return found;
+        }
+        searches = true;
+        if (recovery.committed() == 0) {
+            parts.applier().answerFrom(0); // it has no state to wait for
+        }
+        parts.status().searches(others::alarms);
+        running.add(found.subscribe(nothing -> {}, node.lifecycle()::fail));
+        return Mono.empty();
+    }
+
+    private Mono<Void> restoreAndBegin() {
+        return parts.snapshots()
+                .recover(recovery.snapshot())
+                .then(Mono.fromRunnable(() -> parts.applier().answerFrom(recovery.committed())))
+                .then(Mono.<Void>fromRunnable(this::begin)
+                        .subscribeOn(node.threads().loop()));
+    }
+
+    private void begin() {
+        ticks = new LoopStart(parts, recovery, running).begin(ticker);
+        parts.reads().submit(new FirstCatchUp(node, parts.leadership()));
+    }
+
+    /** Before the loop runs, a tick tells those that have waited too long. */
+    private void tickIsDue() {
+        TickWork work = ticks;
+        if (work != null) {
+            node.loop().post(work::tick);
+            return;
+        }
+        if (searches) {
+            parts.proposals().tickWithoutGroup();
+        } else {
+            parts.proposals().tickBeforeStart();
+        }
+        parts.reads().tickBeforeStart();
+        ticker.await(1);
+    }
+
+    /** Ends what the start has begun. */
+    @Override
+    public void dispose() {
+        running.dispose();
+    }
+}

@@ -1,0 +1,101 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.leadership.LostLeader;
+import io.reactorraft.internal.peers.PeerWatch;
+import io.reactorraft.internal.snapshot.SnapshotTransfers;
+import io.reactorraft.proto.Member;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.proto.Standing;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.Transport;
+import io.reactorraft.spi.Transport.Refusal;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Takes what peers say, and hands it to the part of the node that deals with it. Called on the transport's threads; only posts.
+ */
+final class PeerGate implements Transport.Receiver {
+    private final NodeContext node;
+    private final MessageFilter filter;
+    private final LostLeader lostLeader;
+    private final PeerWatch peers;
+    private final SnapshotTransfers transfers;
+    private final PeerRequests<?> requests;
+
+    PeerGate(NodeComponents<?, ?> parts, MessageFilter filter, LostLeader lostLeader, PeerRequests<?> requests) {
+        this.node = parts.node();
+        this.peers = parts.peers();
+        this.transfers = parts.snapshots().transfers();
+        this.filter = filter;
+        this.lostLeader = lostLeader;
+        this.requests = requests;
+    }
+
+    @Override
+    public void receive(Message message) {
+        boolean isAnswer = message.getType() == MessageType.MSG_HEARTBEAT_RESPONSE;
+        if (isAnswer || message.getType() == MessageType.MSG_HEARTBEAT) {
+            peers.heard(message.getFrom(), isAnswer);
+        }
+        Message taken = message.getType() == MessageType.MSG_SNAPSHOT ? transfers.localized(message) : message;
+        if (taken == null || !filter.mayReceive(taken)) {
+            return; // refused on purpose, and not dropped for want of room
+        }
+        lostLeader.heard(taken);
+        if (!node.loop().receive(taken)) {
+            node.services().metrics().record(Metric.INBOX_DROPPED, node.groupId(), message.getFrom(), 1);
+        }
+    }
+
+    @Override
+    public void unreachable(String peerId) {
+        node.loop().post(core -> core.reportUnreachable(peerId));
+    }
+
+    @Override
+    public void gone(String peerId) {
+        peers.gone(peerId);
+        lostLeader.gone(peerId);
+    }
+
+    @Override
+    public void met(Member peer) {
+        peers.met(peer);
+    }
+
+    @Override
+    public @Nullable Refusal judge(Member peer) {
+        return peers.judge(peer);
+    }
+
+    @Override
+    public boolean knows(Member peer) {
+        return peers.knows(peer);
+    }
+
+    @Override
+    public void refused(String peerId, Refusal refusal) {
+        peers.refused(peerId, refusal);
+    }
+
+    @Override
+    public Standing standing() {
+        return peers.standing();
+    }
+
+    @Override
+    public Mono<ByteBuffer> request(ByteBuffer body) {
+        return requests.answer(body);
+    }
+
+    @Override
+    public Mono<Void> snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
+        return transfers.receive(metadata, content);
+    }
+}

@@ -1,0 +1,96 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Leadership;
+import io.reactorraft.core.RaftRole;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.Status;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.internal.snapshot.SnapshotTransfers;
+import io.reactorraft.internal.status.NodeStatus;
+import io.reactorraft.replicated.Roster;
+import io.reactorraft.spi.PeerStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes in what the other members say of themselves: their clocks ({@code GroupClock}), the entries that their logs can hold
+ * ({@code EntryLimit}) and their disks ({@code PeerWatch}). That happens once in an election timeout, when leadership changes, and
+ * before a new leader appends its first command. At every tick it was a quarter of what an idle cluster cost. Loop only.
+ */
+final class PeerSurvey implements RunLoop.Turn {
+    private final NodeContext node;
+    private final NodeComponents<?, ?> parts;
+    private final NodeStatus status;
+    private final long pauseNanos;
+    private @Nullable Leadership surveyedUnder;
+    private long surveyedNanos;
+    private String askedUnder = "";
+    private boolean led;
+
+    PeerSurvey(NodeComponents<?, ?> parts) {
+        this.node = parts.node();
+        this.parts = parts;
+        this.status = parts.status();
+        this.pauseNanos = node.config().electionTimeout().toNanos();
+    }
+
+    /** Before commands are appended in this turn. */
+    @Override
+    public boolean take(RawNode core) {
+        boolean leads = core.role() == RaftRole.LEADER;
+        if (leads && !led) {
+            listen(core);
+        }
+        led = leads;
+        return false;
+    }
+
+    /** Once a tick. */
+    void tick(RawNode core) {
+        if (!core.leaderId().equals(askedUnder)) {
+            askedUnder = core.leaderId();
+            node.services().transport().ask(node.groupId()); // for whom the others voted
+        }
+        Leadership leadership = status.latest().leadership();
+        long now = node.nanoTime();
+        if (!leadership.equals(surveyedUnder) || now - surveyedNanos >= pauseNanos) {
+            surveyedUnder = leadership;
+            surveyedNanos = now;
+            listen(core);
+            status.measure(core);
+        }
+    }
+
+    private void listen(RawNode core) {
+        status.refresh(core);
+        List<PeerStatus> told = node.services().transport().status(node.groupId());
+        Roster roster = parts.directory().roster();
+        parts.clock().update(status.peers(), roster.voters(), core.role() == RaftRole.LEADER);
+        parts.proposals().entryLimit().update(roster.members().keySet(), told);
+        parts.proposals().survey();
+        parts.peers().listen(core, told);
+        status.raiseOfFollowers(core.role() == RaftRole.LEADER ? laggingFollowers(core) : List.of());
+    }
+
+    private List<Alarm> laggingFollowers(RawNode core) {
+        SnapshotTransfers transfers = parts.snapshots().transfers();
+        Map<String, Status.PeerProgress> progress = core.progress();
+        // A member that was just added waits until this leader has taken a snapshot that names it.
+        Predicate<String> awaitsSnapshot = id -> transfers.isSending(id)
+                || (parts.snapshots().isTaking()
+                        && Objects.requireNonNull(progress.get(id)).state() != Status.ProgressState.REPLICATE);
+        return transfers.followers().survey(progress, core.lastIndex(), this::answers, awaitsSnapshot, node.nanoTime());
+    }
+
+    private boolean answers(String peer) {
+        Duration silence = status.silence(peer);
+        return silence != null
+                && silence.compareTo(node.config().electionTimeout().multipliedBy(2)) < 0;
+    }
+}

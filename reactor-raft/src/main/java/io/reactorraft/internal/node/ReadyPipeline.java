@@ -1,0 +1,106 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.core.LogRead;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.Ready;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.log.LogQueue;
+import io.reactorraft.internal.read.PendingReads;
+import io.reactorraft.internal.snapshot.SnapshotTaker;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
+import java.util.List;
+import org.reactivestreams.Subscription;
+import reactor.core.publisher.BaseSubscriber;
+
+/**
+ * Carries out what the core wants done: hands on each part of a {@link Ready}, and asks for the next one at once.
+ *
+ * <pre>
+ *   Ready ─┬─ to peers ───────────▶ Transport.send
+ *          ├─ snapshots to peers ──▶ SnapshotTransfers
+ *          ├─ to the append thread ▶ LogQueue ─▶ LogStore ─ durable ─▶ responses: to peers, and back to the core
+ *          ├─ to the apply thread ─▶ Applier ──────── applied ───────▶ response back to the core
+ *          ├─ confirmed reads ─────▶ PendingReads ─▶ Applier
+ *          └─ log reads ───────────▶ LogStore.read ──────────────────▶ back to the core
+ * </pre>
+ *
+ * <p>Nothing here waits. A message that promises something durable is not among those to peers, but among the responses of the
+ * append that makes it durable. It leaves when that append is done, never before (figure 2: "updated on stable storage before
+ * responding to RPCs").
+ */
+final class ReadyPipeline extends BaseSubscriber<Ready> {
+    private final NodeContext node;
+    private final HeldMessages messages;
+    private final LogQueue log;
+    private final Applier<?, ?> applier;
+    private final SnapshotTaker snapshots;
+    private final PendingReads reads;
+
+    ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log) {
+        this.node = parts.node();
+        this.applier = parts.applier();
+        this.snapshots = parts.snapshots();
+        this.reads = parts.reads();
+        this.messages = messages;
+        this.log = log;
+    }
+
+    @Override
+    protected void hookOnSubscribe(Subscription subscription) {
+        request(1);
+    }
+
+    @Override
+    protected void hookOnNext(Ready ready) {
+        if (!ready.readStates().isEmpty()) {
+            messages.answered();
+            ready.readStates().forEach(reads::confirmed);
+        }
+        for (Message message : ready.messages()) {
+            switch (message.getTo()) {
+                case RawNode.APPEND_THREAD -> append(message);
+                case RawNode.APPLY_THREAD -> applier.apply(message);
+                default -> send(message);
+            }
+        }
+        ready.logReads().forEach(this::readLog);
+        request(1);
+    }
+
+    private void append(Message work) {
+        if (work.hasSnapshot()) { // a leader's, which takes the place of the log and of the state
+            applier.overtake(
+                    work.getSnapshot().getIndex()); // before the log loses what the applier may be about to read
+            snapshots.giveUp();
+        }
+        log.append(work);
+    }
+
+    private void send(Message message) {
+        if (message.getType() == MessageType.MSG_SNAPSHOT) {
+            snapshots.transfers().send(message); // its bytes first, and then this message
+        } else if (messages.mayLeave(message)) {
+            node.services().transport().send(node.groupId(), message);
+        }
+    }
+
+    private void readLog(LogRead request) {
+        node.services()
+                .log()
+                .read(node.groupId(), request.from(), request.to(), request.maxBytes())
+                .subscribe(entries -> node.loop().post(core -> core.logRead(request, entries)), error -> {
+                    if (error instanceof IndexOutOfBoundsException) { // compacted in the meantime
+                        node.loop().post(core -> core.logRead(request, List.of()));
+                    } else {
+                        node.lifecycle().fail(error);
+                    }
+                });
+    }
+
+    @Override
+    protected void hookOnError(Throwable broken) {
+        node.lifecycle().fail(broken);
+    }
+}

@@ -1,0 +1,93 @@
+package io.reactorraft.internal.node;
+
+import io.reactorraft.core.RawNode;
+import io.reactorraft.internal.leadership.LostLeader;
+import io.reactorraft.internal.log.LogQueue;
+import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.internal.loop.Ticker;
+import io.reactorraft.internal.proposal.SettingsAgreement;
+import io.reactorraft.internal.read.LeaseKeeping;
+
+/**
+ * What a running node does at each tick, and when the next tick is due: one tick after the other while there is work,
+ * several at once while the node rests.
+ *
+ * <p>Ticks that have passed are over before the loop reads the messages that came meanwhile, so none of them counts
+ * against a message that only waited to be read. The tick that was awaited comes after the messages. On the loop's
+ * thread.
+ */
+final class TickWork implements RunLoop.Turn {
+    private final NodeComponents<?, ?> parts;
+    private final Ticker ticker;
+    private final LeaseKeeping leases;
+    private final LogQueue log;
+    private final LostLeader lostLeader;
+    private final PeerSurvey survey;
+    private final SettingsAgreement agreement;
+
+    TickWork(
+            NodeComponents<?, ?> parts,
+            Ticker ticker,
+            LeaseKeeping leases,
+            LogQueue log,
+            LostLeader lostLeader,
+            PeerSurvey survey) {
+        this.parts = parts;
+        this.ticker = ticker;
+        this.leases = leases;
+        this.log = log;
+        this.lostLeader = lostLeader;
+        this.survey = survey;
+        this.agreement = new SettingsAgreement(
+                parts.node(), parts.directory(), parts.applier(), parts.clock(), parts.proposals());
+    }
+
+    /** Ticks that passed while the node rested: only what counts time happens at these. */
+    @Override
+    public void beforeEvents(RawNode core) {
+        for (int ticks = ticker.takePassed(); ticks > 0; ticks--) {
+            parts.health().passTime(core);
+            countForMembers(core);
+        }
+    }
+
+    /** The awaited tick has passed. */
+    void tick(RawNode core) {
+        leases.update(core);
+        log.tick();
+        parts.health().tick(core, log, parts.applier(), parts.snapshots());
+        parts.health().passTime(core);
+        parts.handover().tick(core);
+        lostLeader.tick(core);
+        if (parts.leadership().latest().leading()) {
+            agreement.tick();
+            parts.members().lead(core);
+        }
+        parts.snapshots().tick(core);
+        parts.proposals().tick();
+        parts.reads().tick(core);
+        survey.tick(core);
+        countForMembers(core);
+        ticker.await(isTickAwaited() ? 1 : core.restTicks());
+    }
+
+    private void countForMembers(RawNode core) {
+        parts.members().tick(core);
+        parts.peers().tick(core);
+    }
+
+    /** Whether somebody waits for the next tick, so that the node may not rest. */
+    private boolean isTickAwaited() {
+        return parts.proposals().awaitsTick() || parts.members().awaitsTick();
+    }
+
+    /** At the end of the turn, which may have brought work. */
+    @Override
+    public boolean take(RawNode core) {
+        leases.wakeAfterPromises(core);
+        if (ticker.awaitsSeveral() && (core.restTicks() == 1 || isTickAwaited())) {
+            ticker.awaitNext();
+        }
+        return false;
+    }
+}

@@ -1,0 +1,262 @@
+package io.reactorraft.internal.peers;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Membership;
+import io.reactorraft.Peer;
+import io.reactorraft.RaftStatus;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.Configurations;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.directory.PeerVerdict;
+import io.reactorraft.internal.leadership.LeadershipHandover;
+import io.reactorraft.internal.loop.Ticker;
+import io.reactorraft.internal.status.NodeStatus;
+import io.reactorraft.internal.status.PeerBroadcaster;
+import io.reactorraft.proto.HelloReply.Verdict;
+import io.reactorraft.proto.Member;
+import io.reactorraft.proto.Standing;
+import io.reactorraft.replicated.Roster;
+import io.reactorraft.spi.PeerStatus;
+import io.reactorraft.spi.Transport.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+
+/**
+ * Decides which peers this node talks to, takes note of those that refuse it, and raises the alarms of both.
+ *
+ * <p><b>Threads.</b> The transport's threads ask and tell; all else is on the loop.
+ */
+public final class PeerWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerWatch.class);
+
+    private final NodeContext node;
+    private final NodeSettings settings;
+    private final MemberDirectory members;
+    private final Configurations configurations;
+    private final NodeStatus status;
+    private final LeadershipHandover handover;
+    private final Refusals refusals;
+    private final SeenDisks disks;
+    private final OtherGroups otherGroups;
+    private final Departure departure;
+    private final TwoHistories histories;
+    private final LostMajority lostMajority;
+    private final PeerBroadcaster broadcaster;
+    private List<Alarm> alarms = List.of();
+    private boolean readsBack;
+
+    public PeerWatch(
+            NodeContext node,
+            MemberDirectory members,
+            Configurations configurations,
+            NodeStatus status,
+            LeadershipHandover handover) {
+        this.node = node;
+        this.settings = node.settings();
+        this.members = members;
+        this.configurations = configurations;
+        this.status = status;
+        this.handover = handover;
+        this.refusals = new Refusals(Ticker.electionTicks(settings.config()));
+        this.disks = new SeenDisks(
+                node.threads().nanoTime(),
+                node.config().electionTimeout().multipliedBy(2).dividedBy(3));
+        this.otherGroups = new OtherGroups(settings.id(), node.threads().nanoTime());
+        this.departure = new Departure(node, members, refusals, otherGroups);
+        this.histories = new TwoHistories(settings, node.threads().nanoTime());
+        this.lostMajority = new LostMajority(settings);
+        this.broadcaster = new PeerBroadcaster(node.signals());
+    }
+
+    /** How all members are; see {@link Membership#peers}. */
+    public Flux<List<Peer>> peers() {
+        return broadcaster.flux();
+    }
+
+    /** The loop runs from now on. */
+    public void begin() {
+        readsBack = status.isBehind();
+    }
+
+    public void end() {
+        broadcaster.end();
+    }
+
+    /** The peer sent a heartbeat, or answered one. A resting leader sends three in an election timeout. Any thread. */
+    public void heard(String peerId, boolean answered) {
+        disks.heard(peerId);
+        if (answered) {
+            status.heard(peerId);
+        }
+    }
+
+    /** The peer's process has ended, as far as the transport can tell. Any thread. */
+    public void gone(String peerId) {
+        disks.gone(peerId);
+    }
+
+    /** Where this node stands, as peers are told. Any thread. */
+    public Standing standing() {
+        return status.standing().toBuilder().setGeneration(members.generation()).build();
+    }
+
+    /** Somebody's handshake succeeded. Any thread. */
+    public void met(Member peer) {
+        members.met(peer);
+        SeenDisks.Finding found = disks.met(peer, shownBy(peer));
+        node.loop().post(core -> {
+            found(core, found);
+            refusals.welcomed(peer.getId());
+        });
+    }
+
+    private void found(RawNode core, SeenDisks.Finding found) {
+        if (found == SeenDisks.Finding.CLONED) {
+            configurations.dial(); // each is judged again, and the later process is let go of
+        }
+        if (found != SeenDisks.Finding.NOTHING) {
+            // The peer may hold less than it has acknowledged. Only the next leader finds out, and sends it the rest.
+            handover.toAnyVoter(core);
+        }
+    }
+
+    /** Why this node does not talk to a peer; null: it does. Any thread. */
+    public @Nullable Refusal judge(Member peer) {
+        if (status.isBehind()) {
+            // A peer whose disk the log has not named so far waits while the log is read back, for a bounded time.
+            boolean isWelcomeByNow = !status.isReplaying() && PeerVerdict.judge(members.roster(), peer) == null;
+            return members.notes(peer) || isWelcomeByNow
+                    ? null
+                    : new Refusal(
+                            Verdict.NOT_YET,
+                            "'" + settings.id() + "' is still starting, and has yet to read who its members are");
+        }
+        RaftStatus now = status.latest(); // before the members: they may know more, not less
+        Standing shown = shownBy(peer);
+        Refusal another = otherGroups.objectionTo(peer, shown, members.roster());
+        if (another != null) {
+            return another;
+        }
+        Refusal refusal = hasReadFurther(shown, now)
+                ? null
+                : members.judge(peer, now.appliedIndex(), now.leadership().leading());
+        return refusal != null ? refusal : disks.objectionTo(peer, shown, now.appliedIndex());
+    }
+
+    /**
+     * Whether the peer has read more of this group's log. Then this node lags, and may not know that the peer was let in. An emptied
+     * disk has read nothing, and only the group's leader gives it the log.
+     */
+    private boolean hasReadFurther(Standing shown, RaftStatus now) {
+        Roster own = members.roster();
+        return !own.founding().isEmpty()
+                && own.founding().equals(shown.getFounding())
+                && shown.getHeldIndex() > now.appliedIndex();
+    }
+
+    /** What the peer says of this group in its handshake; nothing, if it is of commit {@code 20b1e42}. */
+    private Standing shownBy(Member peer) {
+        return peer.getStandingsList().stream()
+                .filter(each -> each.getGroupId().equals(settings.groupId()))
+                .findFirst()
+                .orElse(Standing.getDefaultInstance());
+    }
+
+    /** Takes in what peers say of their disks, and what this node knows of them as their leader. Loop only. */
+    public void listen(RawNode core, List<PeerStatus> told) {
+        told.forEach(peer -> {
+            Standing standing = peer.standing();
+            if (standing != null) {
+                found(core, disks.says(peer.peerId(), standing));
+            }
+        });
+        core.progress()
+                .forEach((id, progress) -> disks.acknowledged(id, Math.min(progress.match(), core.commitIndex())));
+        disks.keep(
+                members.roster().members().keySet(),
+                told.stream().map(PeerStatus::peerId).collect(Collectors.toSet()));
+    }
+
+    /**
+     * Whether a peer is a member, whatever generation of the group it last heard of. One that was left behind, and has a leader all the
+     * same, belongs to an earlier generation that goes on beside this one. Any thread.
+     */
+    public boolean knows(Member peer) {
+        boolean known = members.knows(peer);
+        boolean isLeftBehind =
+                !known && members.roster().beginnings().leftBehind().containsKey(peer.getId());
+        String leader = shownBy(peer).getLeaderId(); // for a while it may be this node
+        if (isLeftBehind && !leader.isEmpty() && !leader.equals(settings.id())) {
+            otherGroups.goesOnWithout(peer.getId());
+        }
+        return known;
+    }
+
+    /** A peer refuses this node. Any thread. */
+    public void refused(String peerId, Refusal refusal) {
+        if (refusal.verdict() == Verdict.OTHER_GROUP) {
+            otherGroups.refusedBy(peerId);
+        }
+        node.loop().post(core -> refusals.refused(peerId, refusal));
+    }
+
+    /** A leader of commit {@code 20b1e42}, of another group, takes this node for one of its members. Any thread. */
+    public void claimedBy(String leaderId) {
+        otherGroups.claimedBy(leaderId);
+    }
+
+    /** Whether this node must end. */
+    public Departure departure() {
+        return departure;
+    }
+
+    /** Whether a peer refuses this node, and no leader has outweighed that yet. Any thread. */
+    public boolean isRefused() {
+        return refusals.any();
+    }
+
+    /** Once a tick. */
+    public void tick(RawNode core) {
+        broadcaster.show(status.peers());
+        if (readsBack && !status.isBehind()) {
+            readsBack = false;
+            configurations.dial(); // peers that were told to wait are dialled at once
+        }
+        if (!readsBack) {
+            histories.found(core.takeOtherHistories());
+            raiseAlarms();
+            lostMajority.tick(status.latest(), node.nanoTime());
+        }
+        departure.tick(core, readsBack);
+    }
+
+    /** Tells operators of copied disks and of other groups: also of one that went on from this group as a later generation. */
+    private void raiseAlarms() {
+        Map<String, Refusal> outweighed = refusals.outweighed();
+        outweighed.keySet().retainAll(members.roster().members().keySet());
+        List<Alarm> now = new ArrayList<>(disks.alarms());
+        now.addAll(histories.alarms());
+        Alarm another = otherGroups.alarm();
+        if (another != null) {
+            now.add(another);
+        }
+        outweighed.values().stream()
+                .filter(refusal -> refusal.verdict() == Verdict.WRONG_GENERATION)
+                .findFirst()
+                .ifPresent(refusal -> now.add(
+                        new Alarm(Alarm.Kind.TWO_GROUPS, "two groups run under one name: " + refusal.reason())));
+        if (!now.isEmpty() && !now.equals(alarms)) {
+            now.forEach(alarm -> LOG.error("{} {}", settings.logPrefix(), alarm.message()));
+        }
+        alarms = List.copyOf(now);
+        status.raise(alarms);
+    }
+}

@@ -1,0 +1,416 @@
+package io.reactorraft.internal.proposal;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Member;
+import io.reactorraft.RaftException;
+import io.reactorraft.core.RaftRole;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.StepOutcome;
+import io.reactorraft.internal.apply.AppendedProposals;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.apply.ApplierHalt;
+import io.reactorraft.internal.apply.PendingProposal;
+import io.reactorraft.internal.apply.ProposalBudget;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.proto.Payload;
+import io.reactorraft.spi.Metric;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.util.concurrent.Queues;
+
+/**
+ * Proposals that wait to be appended. The loop's next turn takes them ({@link #take}).
+ *
+ * <pre>
+ *   submit ─▶ incoming ─┬─ this node leads ─▶ one batch into the core; then they are {@link AppendedProposals}
+ *                       ├─ another leads ───▶ forwarded, one hop
+ *                       └─ nobody does ─────▶ parked, for two election timeouts at most
+ * </pre>
+ *
+ * <p><b>Threads.</b> Any thread submits, and asks whether all is {@link #drained}. The loop does the rest.
+ */
+public final class PendingProposals<R> implements RunLoop.Turn {
+
+    /** Proposals appended in one turn; the rest wait for the next. */
+    public static final int MAX_BATCH = 4_096;
+
+    /** Bytes appended in one turn, above which no further proposal joins. */
+    static final long MAX_BATCH_BYTES = 4L << 20;
+
+    private final NodeContext node;
+    private final MemberDirectory members;
+    private final Applier<?, R> applier;
+    private final GroupClock clock;
+    private final ProposalBudget budget;
+    private final Forwarding<R> forwarding;
+    private final EntryLimit entryLimit;
+    private final KnownRules rules;
+    private final SkipCheck skips;
+    private boolean letsCommandsStand;
+    private final FirstCommands firstCommands;
+    private final EarlyCommands earlyCommands;
+    private final AppendedProposals<R> appended;
+    private final Queue<PendingProposal<R>> incoming =
+            Queues.<PendingProposal<R>>unboundedMultiproducer().get();
+    private final ArrayDeque<PendingProposal<R>> parked = new ArrayDeque<>();
+    private final Set<PendingProposal<R>> forwarded = new LinkedHashSet<>();
+
+    /** All that other threads may know of {@link #forwarded}: whether some of them may still wait for their answers. */
+    private volatile boolean awaitsAnswers;
+
+    private volatile @Nullable RaftException refusal;
+    private @Nullable ApplierHalt halt;
+    private ApplierHalt.@Nullable WayBack wayBack;
+    private long haltedNanos;
+
+    public PendingProposals(NodeContext node, MemberDirectory members, Applier<?, R> applier, GroupClock clock) {
+        this.node = node;
+        this.members = members;
+        this.applier = applier;
+        this.clock = clock;
+        this.budget = new ProposalBudget(node.config());
+        this.forwarding = new Forwarding<>(node, members, applier.machines());
+        this.entryLimit = new EntryLimit(node.settings(), node.services());
+        this.rules = new KnownRules(node, members, applier::view);
+        this.skips = new SkipCheck(node, members);
+        this.firstCommands = new FirstCommands(node, members, applier::view);
+        this.earlyCommands = new EarlyCommands(node, applier::view, rules);
+        this.appended = applier.appended();
+    }
+
+    /** The room for proposals of this process. */
+    ProposalBudget budget() {
+        return budget;
+    }
+
+    Forwarding<R> forwarding() {
+        return forwarding;
+    }
+
+    /** What the members' logs can hold. Loop only. */
+    public EntryLimit entryLimit() {
+        return entryLimit;
+    }
+
+    /** Takes a proposal, which the loop's next turn appends, forwards or parks. */
+    void submit(PendingProposal<R> proposal) {
+        incoming.add(proposal); // registered first, checked second: none is forgotten at the end
+        RaftException ended = refusal;
+        if (ended != null) {
+            refuse(proposal, ended); // unless the loop has appended it by now: then it gets its real outcome
+        }
+        node.loop().wake();
+    }
+
+    /** Proposes entries that are refused if this node does not lead: they are never handed to another member. */
+    void proposeHere(List<Payload> drafts, long limitNanos, PendingProposal.Outcome<R> outcome) {
+        submit(new PendingProposal<>(drafts, node.nanoTime() + limitNanos, true, outcome));
+    }
+
+    /** Proposes an entry of the runtime's own. On the loop, {@code then} is given its index, or why it was not applied. */
+    public void proposeOwn(Payload entry, long limitNanos, BiConsumer<Long, @Nullable RaftException> then) {
+        proposeHere(List.of(entry), limitNanos, new PendingProposal.Outcome<>() {
+            @Override
+            public void applied(long term, long index, @Nullable R result) {
+                node.loop().post(core -> then.accept(index, null));
+            }
+
+            @Override
+            public void failed(RaftException failure) {
+                node.loop().post(core -> then.accept(0L, failure));
+            }
+        });
+    }
+
+    @Override
+    public boolean take(RawNode core) {
+        noticeHalt();
+        RaftException ended = refusal;
+        if (ended != null) {
+            refuseWaiting(ended);
+        } else if (core.role() == RaftRole.LEADER) {
+            unpark();
+            if (!incoming.isEmpty()) {
+                append(core);
+            }
+        } else {
+            PendingProposal<R> proposal;
+            while ((proposal = incoming.poll()) != null) {
+                passOn(proposal, core.leaderId());
+            }
+        }
+        return !incoming.isEmpty();
+    }
+
+    /** While the applier is halted, a leader appends nothing but the entry that frees it. */
+    private void noticeHalt() {
+        ApplierHalt now = applier.halt();
+        ApplierHalt.WayBack known = applier.wayBack();
+        wayBack = known != null && known.from().equals(now) ? known : null;
+        if (!Objects.equals(now, halt)) {
+            halt = now;
+            haltedNanos = node.nanoTime();
+            if (now != null) {
+                appended.applierHalted(now);
+            }
+        }
+    }
+
+    private void refuseWaiting(RaftException ended) {
+        unpark();
+        PendingProposal<R> proposal;
+        while ((proposal = incoming.poll()) != null) {
+            refuse(proposal, ended);
+        }
+    }
+
+    private void append(RawNode core) {
+        List<PendingProposal<R>> batch = new ArrayList<>();
+        List<ByteString> entries = new ArrayList<>();
+        boolean isFull = node.services().log().isFull();
+        long bytes = 0;
+        PendingProposal<R> proposal;
+        while (entries.size() < MAX_BATCH && bytes < MAX_BATCH_BYTES && (proposal = incoming.poll()) != null) {
+            RaftException objection = objection(proposal, isFull);
+            if (objection != null) {
+                refuse(proposal, objection);
+            } else if (isEarly(proposal, node.settings().id())) {
+                awaitPart(proposal);
+            } else if (wayBack == null && proposal.drafts().get(0).getKind() == Payload.Kind.SKIP) {
+                parkOr(proposal, () -> budget.overloaded("the leader still reads its latest snapshot"));
+            } else if (proposal.markAppended()) {
+                batch.add(proposal);
+                for (Payload draft : proposal.drafts()) {
+                    entries.add(stamped(draft));
+                    bytes += draft.getBody().size();
+                }
+            }
+        }
+        if (!batch.isEmpty()) {
+            append(core, batch, entries);
+        }
+    }
+
+    /** Takes in which rules the members say they know. Loop only. */
+    public void survey() {
+        letsCommandsStand = rules.letsCommandsStand();
+    }
+
+    private ByteString stamped(Payload proposed) {
+        Payload draft = proposed;
+        if (proposed.getKind() == Payload.Kind.SKIP && rules.undoes()) {
+            draft = proposed.toBuilder()
+                    .setKind(Payload.Kind.UNDO)
+                    .clearHalted()
+                    .addAllHalted(skips.halted(proposed.getSkippedIndex()))
+                    .build();
+        } else if (proposed.getSessionId() > 0 && letsCommandsStand) {
+            draft = proposed.toBuilder().setStands(true).build();
+        }
+        return EntryStamp.on(draft, applier.view().rulesVersion(), clock);
+    }
+
+    private void append(RawNode core, List<PendingProposal<R>> batch, List<ByteString> entries) {
+        if (core.propose(entries) != StepOutcome.TAKEN) {
+            RaftException busy =
+                    budget.overloaded("the leader takes no proposals just now (transfer, or too much uncommitted)");
+            batch.forEach(each -> {
+                each.markNotAppended();
+                refuse(each, busy);
+            });
+            return;
+        }
+        long index = core.lastIndex() - entries.size();
+        for (PendingProposal<R> each : batch) {
+            for (int i = 0; i < each.drafts().size(); i++) {
+                appended.add(core.term(), ++index, each);
+            }
+        }
+    }
+
+    /** Why a leader must not append this; null if it may. */
+    private @Nullable RaftException objection(PendingProposal<R> proposal, boolean isDiskFull) {
+        Payload first = proposal.drafts().get(0);
+        ApplierHalt halted = halt;
+        if (first.getKind() == Payload.Kind.SKIP) {
+            return objectionToSkip(first);
+        }
+        if (halted != null) {
+            return halted.refusal();
+        }
+        RaftException early = tooEarly(first, node.settings().id());
+        if (early != null) {
+            return early;
+        }
+        for (Payload draft : proposal.drafts()) {
+            RaftException.Rejected tooLarge = entryLimit.objection(EntryLimit.bytes(draft));
+            if (tooLarge != null) {
+                return tooLarge;
+            }
+        }
+        return isDiskFull
+                ? budget.diskFull(node.settings().id(), node.services().log().whyFull())
+                : null;
+    }
+
+    private @Nullable RaftException objectionToSkip(Payload skip) {
+        RaftException objection = skips.objection(skip, halt, node.nanoTime() - haltedNanos);
+        return objection != null || wayBack == null || !rules.undoes()
+                ? objection
+                : skips.objectionToUndo(skip, wayBack);
+    }
+
+    private @Nullable RaftException tooEarly(Payload first, String leaderId) {
+        return switch (first.getKind()) {
+            case COMMAND -> firstCommands.objection(leaderId);
+            case SKIP -> skips.objectionToForwarding(first, leaderId);
+            default -> null;
+        };
+    }
+
+    private boolean isEarly(PendingProposal<R> proposal, String leaderId) {
+        return earlyCommands.isEarly(proposal.drafts().get(0), leaderId);
+    }
+
+    /** It is tried again at the next tick, unless the group has been without its part for too long. */
+    private void awaitPart(PendingProposal<R> proposal) {
+        parkOr(proposal, () -> earlyCommands.refusal(proposal.drafts().get(0)));
+    }
+
+    private void passOn(PendingProposal<R> proposal, String leaderId) {
+        Member leader = members.find(leaderId);
+        String id = node.settings().id();
+        if (proposal.forwarded()) {
+            refuse(proposal, new RaftException.NotLeader(id + " does not lead", leader));
+        } else if (leader == null || leaderId.equals(id)) {
+            park(proposal);
+        } else if (!proposal.isDone()) {
+            RaftException early = tooEarly(proposal.drafts().get(0), leaderId);
+            if (early != null) {
+                refuse(proposal, early);
+                return;
+            }
+            if (isEarly(proposal, leaderId)) {
+                awaitPart(proposal);
+                return;
+            }
+            forwarded.add(proposal);
+            awaitsAnswers = true;
+            forwarding.forward(proposal, leader, this::tryAgain);
+        }
+    }
+
+    /** The member that was asked did certainly not append it. Any thread. */
+    private void tryAgain(PendingProposal<R> proposal) {
+        node.loop().post(core -> park(proposal));
+    }
+
+    /** It is tried again at the next tick, unless there has been no leader for too long. */
+    private void park(PendingProposal<R> proposal) {
+        forwarded.remove(proposal);
+        proposal.markNotAppended();
+        String stopped = proposal.leaderStopped();
+        String why = stopped.isEmpty()
+                ? "no leader is known, or none that could be reached"
+                : "the leader takes no proposals: " + stopped;
+        parkOr(proposal, () -> new RaftException.NotLeader(why, null));
+    }
+
+    private void parkOr(PendingProposal<R> proposal, Supplier<RaftException> tooLate) {
+        if (proposal.isDone()) {
+            return; // withdrawn, or told in the meantime
+        }
+        long now = node.nanoTime();
+        long patience = 2 * node.config().electionTimeout().toNanos();
+        if (proposal.leaderlessForNanos(now) > patience || proposal.remainingNanos(now) <= 0) {
+            refuse(proposal, tooLate.get());
+        } else {
+            parked.add(proposal);
+        }
+    }
+
+    private void unpark() {
+        incoming.addAll(parked);
+        parked.clear();
+    }
+
+    /** Whether some are parked. */
+    public boolean awaitsTick() {
+        return !parked.isEmpty();
+    }
+
+    /** Once a tick: parked proposals are tried again, late ones told. */
+    public void tick() {
+        long now = node.nanoTime();
+        appended.tick(now);
+        forwarded.forEach(proposal -> proposal.failIfLate(now));
+        forwarded.removeIf(PendingProposal::isDone);
+        awaitsAnswers = !forwarded.isEmpty();
+        unpark();
+        node.record(Metric.PROPOSALS_PENDING, budget.count());
+    }
+
+    /** The same while the node still starts. */
+    public void tickBeforeStart() {
+        long now = node.nanoTime();
+        PendingProposal<R> submitted;
+        while ((submitted = incoming.poll()) != null) {
+            parked.add(submitted);
+        }
+        parked.forEach(proposal -> {
+            if (proposal.remainingNanos(now) <= 0) {
+                refuse(proposal, new RaftException.NotLeader(node.settings().id() + " is still starting", null));
+            }
+        });
+        parked.removeIf(PendingProposal::isDone);
+    }
+
+    /** The same while the node searches for its group: nobody leads. */
+    public void tickWithoutGroup() {
+        unpark();
+        PendingProposal<R> submitted;
+        while ((submitted = incoming.poll()) != null) {
+            park(submitted);
+        }
+    }
+
+    /** Leadership of every term before {@code term} is over. */
+    public void leadershipLost(long term) {
+        appended.leadershipLost(term);
+    }
+
+    /** From here on every proposal is refused; those that were never appended are told at once. */
+    public void refuse(RaftException ended) {
+        refusal = ended;
+    }
+
+    /** Loop only, after {@link #refuse(RaftException)}: tells all that still wait. */
+    public void end(RaftException ended) {
+        refuseWaiting(ended);
+        forwarded.forEach(each -> each.fail(new RaftException.OutcomeUnknown(
+                "the node stopped before the leader answered; it may still be applied")));
+        appended.end();
+        forwarded.clear();
+    }
+
+    /** Whether no proposal is under way any more, as of the latest tick. Any thread. */
+    public boolean drained() {
+        return appended.isEmpty() && !awaitsAnswers;
+    }
+
+    private void refuse(PendingProposal<R> proposal, RaftException why) {
+        if (proposal.refuse(why)) {
+            node.record(Metric.PROPOSALS_REFUSED, 1);
+        }
+    }
+}

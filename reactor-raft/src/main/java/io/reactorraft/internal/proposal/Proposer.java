@@ -1,0 +1,120 @@
+package io.reactorraft.internal.proposal;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Applied;
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.apply.PendingProposal;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.Machine;
+import io.reactorraft.proto.Payload;
+import io.reactorraft.replicated.SharedSettings;
+import io.reactorraft.spi.Metric;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
+import reactor.util.context.ContextView;
+
+/**
+ * Makes entries of the commands that this process proposes, and reserves room for them. They go on to {@link PendingProposals}. Any
+ * thread.
+ */
+public final class Proposer<C, R> {
+    private final NodeContext node;
+    private final Machine<C, R> machine;
+    private final Applier<?, ?> applier;
+    private final PendingProposals<R> proposals;
+    private final long largestEntryBytes;
+
+    public Proposer(NodeContext node, Machine<C, R> machine, Applier<?, ?> applier, PendingProposals<R> proposals) {
+        this.node = node;
+        this.machine = machine;
+        this.applier = applier;
+        this.proposals = proposals;
+        this.largestEntryBytes = node.services().log().maxEntryBytes();
+    }
+
+    /**
+     * The entry of a command, but for what the leader stamps.
+     *
+     * @throws RuntimeException the codec's, or {@link RaftException.Rejected} if it is too large
+     */
+    Payload draft(C command) {
+        ByteString encoded = ByteString.copyFrom(machine.commands().encodeCommand(command));
+        if (encoded.size() + EntryLimit.OVERHEAD_BYTES > largestEntryBytes) {
+            throw new RaftException.Rejected("the command has " + encoded.size()
+                    + " bytes, and the log of this node holds entries of at most " + largestEntryBytes + " bytes");
+        }
+        long limit = node.config().maxProposalBytes();
+        if (encoded.size() > limit) {
+            throw new RaftException.Rejected(
+                    "the command has " + encoded.size() + " bytes, more than maxProposalBytes=" + limit);
+        }
+        return machine.draft(encoded);
+    }
+
+    /** Each subscription proposes one entry. */
+    public Mono<Applied<R>> propose(C command) {
+        return Mono.create(sink -> {
+            Payload draft;
+            try {
+                draft = draft(command);
+            } catch (RuntimeException unwritable) {
+                node.signals().post(() -> sink.error(unwritable));
+                return;
+            }
+            submit(draft, sink);
+        });
+    }
+
+    /** Has the group pass over the entry at which its appliers halted. */
+    public Mono<Void> skip(long index, Set<String> absentVoters) {
+        return entry(Payload.newBuilder()
+                        .setKind(Payload.Kind.SKIP)
+                        .setSkippedIndex(index)
+                        .addAllAbsent(new TreeSet<>(absentVoters))
+                        .build())
+                .then();
+    }
+
+    /** Decides for the group whether it has lease reads. */
+    public Mono<Void> setLeaseReads(boolean on) {
+        return entry(Payload.newBuilder()
+                        .setKind(Payload.Kind.SETTING)
+                        .setBody(SharedSettings.decision(on).toByteString())
+                        .build())
+                .then();
+    }
+
+    /** Proposes an entry of the runtime's own. Emits its index once it is applied. */
+    Mono<Long> entry(Payload draft) {
+        return Mono.<Applied<R>>create(sink -> submit(draft, sink)).map(Applied::index);
+    }
+
+    private void submit(Payload draft, MonoSink<Applied<R>> sink) {
+        sink.onCancel(submit(List.of(draft), sink.contextView(), PendingProposal.Subscriber.of(sink))::withdraw);
+    }
+
+    /** Proposes these entries, which are appended together or not at all. */
+    PendingProposal<R> submit(List<Payload> drafts, ContextView context, PendingProposal.Subscriber<R> subscriber) {
+        long now = node.nanoTime();
+        PendingProposal.ToSubscriber<R> outcome =
+                new PendingProposal.ToSubscriber<>(node, proposals.budget(), drafts, now, context, subscriber);
+        PendingProposal<R> proposal = new PendingProposal<>(
+                drafts, now + node.config().requestTimeout().toNanos(), false, outcome);
+        boolean isSkip = drafts.get(0).getKind() == Payload.Kind.SKIP; // frees an applier that has halted
+        RaftException refused = isSkip ? node.lifecycle().refusal() : applier.refusal();
+        if (refused == null) {
+            refused = outcome.reserve();
+        }
+        if (refused == null) {
+            proposals.submit(proposal);
+        } else {
+            node.record(Metric.PROPOSALS_REFUSED, drafts.size());
+            proposal.refuse(refused);
+        }
+        return proposal;
+    }
+}

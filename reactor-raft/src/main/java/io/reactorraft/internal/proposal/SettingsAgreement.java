@@ -1,0 +1,106 @@
+package io.reactorraft.internal.proposal;
+
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.proto.Part;
+import io.reactorraft.proto.PartList;
+import io.reactorraft.proto.Payload;
+import io.reactorraft.replicated.SharedSettings;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a leader propose settings and rules to the group: its own settings if the group's differ, the latest rules that
+ * all members know, the parts that all know, and the right time if the log's time is ahead. Loop only.
+ */
+public final class SettingsAgreement {
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsAgreement.class);
+
+    private final NodeContext node;
+    private final Applier<?, ?> applier;
+    private final GroupClock clock;
+    private final PendingProposals<?> proposals;
+    private final SharedSettings own;
+    private final KnownRules rules;
+    private final FirstCommands commands;
+    private boolean underWay;
+
+    public SettingsAgreement(
+            NodeContext node,
+            MemberDirectory directory,
+            Applier<?, ?> applier,
+            GroupClock clock,
+            PendingProposals<?> proposals) {
+        this.node = node;
+        this.applier = applier;
+        this.clock = clock;
+        this.proposals = proposals;
+        this.own = SharedSettings.of(node.config());
+        this.rules = new KnownRules(node, directory, applier::view);
+        this.commands = new FirstCommands(node, directory, applier::view);
+    }
+
+    /** Once a tick, while this node leads. */
+    public void tick() {
+        AppliedView shared = applier.view();
+        int version = rules.toAll();
+        boolean agreed =
+                shared.settings().agreedWith(own).equals(shared.settings()) && version == shared.rulesVersion();
+        if (underWay) {
+            return;
+        }
+        if (!agreed) {
+            LOG.info(
+                    "{} has the group follow version {} of the rules, and {}",
+                    node.settings().logPrefix(),
+                    version,
+                    own);
+            propose(Payload.newBuilder()
+                    .setKind(Payload.Kind.SETTING)
+                    .setRulesVersion(version)
+                    .setBody(own.toProto().toByteString())
+                    .build());
+        } else if (!shared.takesCommands() && commands.isSaidByAll() && rules.letsCommandsStand()) {
+            propose(Payload.newBuilder()
+                    .setKind(Payload.Kind.SETTING)
+                    .setBody(SharedSettings.allowingCommands().toByteString())
+                    .build());
+        } else if (clock.isLogToBeSetBack() && rules.setsTimeBack()) {
+            propose(Payload.newBuilder().setKind(Payload.Kind.TIME).build());
+        } else {
+            beginParts();
+        }
+    }
+
+    private void beginParts() {
+        List<Part> news = rules.partsToAll();
+        if (!news.isEmpty()) {
+            LOG.info(
+                    "{} has the group go on with {}",
+                    node.settings().logPrefix(),
+                    news.stream()
+                            .map(part -> "the part '" + part.getName() + "' in version " + part.getVersion())
+                            .collect(Collectors.joining(", ")));
+            propose(Payload.newBuilder()
+                    .setKind(Payload.Kind.PARTS)
+                    .setBody(PartList.newBuilder().addAllParts(news).build().toByteString())
+                    .build());
+        }
+    }
+
+    private void propose(Payload entry) {
+        underWay = true;
+        proposals.proposeOwn(entry, node.config().requestTimeout().toNanos(), (index, failure) -> {
+            underWay = false; // after a failure it is tried again at a later tick, if this node still leads
+            if (failure == null && entry.getKind() == Payload.Kind.TIME) { // a full disk may have refused it many times
+                LOG.warn(
+                        "{} has set the time of the log back, which was ahead of the clocks of most voters",
+                        node.settings().logPrefix());
+            }
+        });
+    }
+}

@@ -1,0 +1,343 @@
+package io.reactorraft.internal.read;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Member;
+import io.reactorraft.RaftException;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.ReadState;
+import io.reactorraft.core.StepOutcome;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.apply.ApplierHalt;
+import io.reactorraft.internal.apply.PendingRead;
+import io.reactorraft.internal.apply.ReadBatch;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.spi.Metric;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.util.concurrent.Queues;
+
+/**
+ * Linearizable reads that wait for a quorum (thesis §6.4). One exchange of heartbeats confirms all reads of a round,
+ * and later reads gather for the next round. If a round is not confirmed within an election timeout, or its leader is
+ * gone, its reads are asked about again.
+ *
+ * <p><b>Threads.</b> Any thread submits. The loop does the rest, and hands confirmed reads to the {@link Applier}.
+ */
+public final class PendingReads implements RunLoop.Turn {
+    private final NodeContext node;
+    private final MemberDirectory members;
+    private final Applier<?, ?> applier;
+    private final Lease lease;
+    private final AtomicInteger count = new AtomicInteger();
+    private final Queue<PendingRead> incoming =
+            Queues.<PendingRead>unboundedMultiproducer().get();
+    private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
+
+    /** Confirmed reads, which wait in the applier. Their time limit is still watched here. */
+    private final ArrayDeque<ReadBatch> handedOver = new ArrayDeque<>();
+
+    /** Reads of the local state, which wait only for the apply thread. */
+    private final Queue<ReadBatch> stale =
+            Queues.<ReadBatch>unboundedMultiproducer().get();
+
+    private volatile @Nullable RaftException refusal;
+    private volatile boolean isKeptApart;
+    private volatile @Nullable Round round;
+    private @Nullable ApplierHalt halt;
+    private long rounds;
+
+    /** Reads that are confirmed together. */
+    private record Round(ByteString context, List<PendingRead> reads, String leaderId, long askedNanos) {}
+
+    public PendingReads(NodeContext node, MemberDirectory members, Applier<?, ?> applier) {
+        this.node = node;
+        this.members = members;
+        this.applier = applier;
+        this.lease = new Lease(
+                node.threads().nanoTime(),
+                node.threads().wallClock(),
+                () -> applier.view().settings().leaseReads());
+    }
+
+    /** Makes room for a read. Answers why there is none, or null. */
+    RaftException.@Nullable Overloaded reserve() {
+        int limit = node.config().maxPendingReads();
+        if (count.incrementAndGet() <= limit) {
+            return null;
+        }
+        count.decrementAndGet();
+        return overloaded();
+    }
+
+    private RaftException.Overloaded overloaded() {
+        return new RaftException.Overloaded(
+                "too many reads wait on this node (maxPendingReads="
+                        + node.config().maxPendingReads() + "); try again shortly",
+                node.config().heartbeatInterval());
+    }
+
+    /** Measures a read with this time limit, which was answered. Any thread. */
+    void answered(long deadlineNanos) {
+        node.recordSince(
+                Metric.READ_DURATION,
+                deadlineNanos - node.config().requestTimeout().toNanos());
+    }
+
+    /** Whether the lease of this term still holds, so that what was read under it is not stale. Any thread. */
+    boolean leaseHolds(long term) {
+        return lease.term() == term;
+    }
+
+    /** Releases the room of a read whose subscriber has been told. */
+    void release() {
+        count.decrementAndGet();
+    }
+
+    /** Takes a read of the local state, unless the group never had that state. */
+    void submitStale(PendingRead read) {
+        if (isKeptApart) {
+            read.fail(keptApart());
+        } else {
+            submitLocal(read);
+        }
+    }
+
+    /** Takes a read of the local state, whatever it is worth, with the same limits as the others. */
+    void submitLocal(PendingRead read) {
+        if (applier.readsHeld() >= node.config().maxPendingReads()) {
+            read.fail(overloaded());
+            return;
+        }
+        ReadBatch alone = new ReadBatch(0, List.of(read), node.signals());
+        stale.add(alone);
+        RaftException ended = refusal;
+        if (ended != null) {
+            read.fail(ended); // the loop may have told the others by now
+        } else {
+            applier.answer(alone);
+        }
+    }
+
+    /** Takes a read, which the loop's next turn has confirmed. */
+    public void submit(PendingRead read) {
+        incoming.add(read); // registered first, checked second: none is forgotten at the end
+        RaftException ended = refusal;
+        if (ended != null) {
+            read.fail(ended);
+        }
+        if (round == null || read.trustsLease()) { // else the turn after the end of this round takes it
+            node.loop().wake();
+        }
+    }
+
+    /** Answers reads that the lease is enough for, and asks a quorum about the others unless a round is under way. */
+    @Override
+    public boolean take(RawNode core) {
+        noticeHalt();
+        PendingRead read;
+        ApplierHalt at = halt;
+        long leaseTerm = lease.term();
+        List<PendingRead> underLease = new ArrayList<>();
+        while ((read = incoming.poll()) != null) {
+            if (at != null && !read.isPatient()) {
+                read.fail(at.refusal());
+            } else if (leaseTerm > 0 && read.trustsLease()) {
+                read.underLease(leaseTerm);
+                underLease.add(read);
+            } else {
+                read.asksQuorum();
+                waiting.add(read);
+            }
+        }
+        if (!underLease.isEmpty()) { // all that this leader has acknowledged is committed here
+            handOver(new ReadBatch(core.commitIndex(), underLease, node.signals()));
+        }
+        isKeptApart = core.isKeptApart();
+        if (isKeptApart) {
+            refuseAll(core.commitIndex());
+        }
+        if (round != null && !round.leaderId.equals(core.leaderId())) {
+            round.reads.forEach(waiting::addFirst);
+            round = null;
+        }
+        boolean room = applier.readsHeld() < node.config().maxPendingReads();
+        if (round == null
+                && room
+                && !isKeptApart
+                && !waiting.isEmpty()
+                && !core.leaderId().isEmpty()) {
+            ask(core, new ArrayList<>(waiting));
+        }
+        lease.update(core.term(), core.lease(), core.promiseNanos()); // the turn's heartbeats are about to leave
+        return false;
+    }
+
+    /**
+     * The group has another history than this node. What it has confirmed before, and what is not committed here yet, is not to be
+     * answered from a later leader's.
+     */
+    private void refuseAll(long committed) {
+        Round asked = round;
+        if (asked != null) {
+            waiting.addAll(asked.reads);
+            round = null;
+        }
+        handedOver.stream().filter(batch -> batch.index() > committed).forEach(batch -> waiting.addAll(batch.reads()));
+        handedOver.removeIf(batch -> batch.index() > committed);
+        waiting.forEach(read -> read.fail(keptApart()));
+        waiting.removeIf(read -> !read.isPatient()); // the node may yet be elected, or find a leader with its history
+    }
+
+    private static RaftException keptApart() {
+        return new RaftException.NotLeader(
+                "this node has acknowledged writes that its group lacks, and its alarms say what to do: ask another member",
+                null);
+    }
+
+    private void ask(RawNode core, List<PendingRead> reads) {
+        // No other start of a process uses the same context, nor does another node.
+        ByteString context = node.bootId()
+                .concat(ByteString.copyFrom(
+                        ByteBuffer.allocate(Long.BYTES).putLong(++rounds).flip()));
+        if (core.readIndex(context) == StepOutcome.TAKEN) {
+            waiting.clear();
+            round = new Round(context, reads, core.leaderId(), node.nanoTime());
+        }
+    }
+
+    /** The core has confirmed a round: its reads may be answered once this index is applied. */
+    public void confirmed(ReadState state) {
+        Round confirmed = round;
+        if (confirmed != null && confirmed.context.equals(state.context())) {
+            round = null;
+            confirmed.reads.removeIf(read -> {
+                boolean waitsAlone = read.isPatient(); // or the others of its batch would take room as long as it does
+                if (waitsAlone) {
+                    handOver(new ReadBatch(state.index(), List.of(read), node.signals()));
+                }
+                return waitsAlone;
+            });
+            handOver(new ReadBatch(state.index(), confirmed.reads, node.signals()));
+        }
+    }
+
+    private void handOver(ReadBatch confirmed) {
+        ReadBatch first;
+        while ((first = handedOver.peek()) != null && first.isAnswered()) {
+            handedOver.poll();
+        }
+        handedOver.add(confirmed);
+        applier.answer(confirmed);
+    }
+
+    /** While the node still starts: fails reads whose time is over. */
+    public void tickBeforeStart() {
+        PendingRead read;
+        while ((read = incoming.poll()) != null) {
+            read.asksQuorum();
+            waiting.add(read);
+        }
+        tick(() -> null);
+    }
+
+    /** Once a tick: fails reads whose time is over, and asks again about a round that got no answer. */
+    public void tick(RawNode core) {
+        tick(() -> members.find(core.leaderId()));
+    }
+
+    private void tick(Supplier<@Nullable Member> leader) {
+        long nowNanos = node.nanoTime();
+        Round asked = round;
+        if (asked != null) {
+            giveUpLate(asked.reads.iterator(), nowNanos, leader);
+            if (nowNanos - asked.askedNanos > node.config().electionTimeout().toNanos()) {
+                asked.reads.forEach(waiting::addFirst);
+                round = null;
+            }
+        }
+        giveUpLate(waiting.iterator(), nowNanos, leader);
+        ReadBatch ofStale;
+        while ((ofStale = stale.poll()) != null) {
+            handedOver.add(ofStale);
+        }
+        handedOver.removeIf(ReadBatch::isOver);
+        handedOver.forEach(batch -> batch.reads().forEach(read -> giveUpIfLate(read, nowNanos)));
+        node.record(Metric.READS_PENDING, count.get());
+    }
+
+    private void giveUpLate(Iterator<PendingRead> reads, long nowNanos, Supplier<@Nullable Member> leader) {
+        while (reads.hasNext()) {
+            PendingRead read = reads.next();
+            if (read.left()) {
+                reads.remove();
+            } else if (read.deadlineNanos() - nowNanos <= 0) {
+                reads.remove();
+                Member known = leader.get();
+                read.fail(new RaftException.NotLeader(
+                        known == null
+                                ? "the read could not be confirmed in time: this node knows no member that leads"
+                                : "no quorum confirmed the read in time",
+                        known));
+            }
+        }
+    }
+
+    private static void giveUpIfLate(PendingRead read, long nowNanos) {
+        if (!read.left() && read.deadlineNanos() - nowNanos <= 0) {
+            read.fail(new RaftException.Overloaded(
+                    "this node did not come to apply what the read must see in time; ask another member",
+                    Duration.ZERO));
+        }
+    }
+
+    /** A halted applier answers nobody. It tells those reads itself that it has been handed. */
+    private void noticeHalt() {
+        ApplierHalt now = applier.halt();
+        if (!Objects.equals(now, halt)) {
+            halt = now;
+            if (now != null) {
+                List<PendingRead> impatient = new ArrayList<>(waiting);
+                impatient.removeIf(PendingRead::isPatient);
+                waiting.removeAll(impatient);
+                impatient.forEach(read -> read.fail(now.refusal()));
+            }
+        }
+    }
+
+    /** From here on every read is refused. */
+    public void refuse(RaftException ended) {
+        refusal = ended;
+    }
+
+    /** Fails all reads that still wait. Loop only, after {@link #refuse}. */
+    public void end(RaftException ended) {
+        PendingRead read;
+        while ((read = incoming.poll()) != null) {
+            read.fail(ended);
+        }
+        waiting.forEach(each -> each.fail(ended));
+        waiting.clear();
+        ReadBatch ofStale;
+        while ((ofStale = stale.poll()) != null) {
+            handedOver.add(ofStale);
+        }
+        handedOver.forEach(batch ->
+                batch.reads().forEach(each -> each.fail(ended))); // a state machine that hangs would never answer them
+        handedOver.clear();
+        if (round != null) {
+            round.reads.forEach(each -> each.fail(ended));
+            round = null;
+        }
+    }
+}

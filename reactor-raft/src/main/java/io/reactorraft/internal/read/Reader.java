@@ -1,0 +1,92 @@
+package io.reactorraft.internal.read;
+
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.apply.PendingProposal;
+import io.reactorraft.internal.context.NodeContext;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Mono;
+
+/** Where reads of this node's state begin: each subscription is refused, or goes on to {@link PendingReads}. Any thread. */
+public final class Reader {
+    private final NodeContext node;
+    private final Applier<?, ?> applier;
+    private final PendingReads reads;
+
+    public Reader(NodeContext node, Applier<?, ?> applier, PendingReads reads) {
+        this.node = node;
+        this.applier = applier;
+        this.reads = reads;
+    }
+
+    /** A read; {@code query} runs on the apply thread with the applied index. */
+    public <T> Mono<T> read(Consistency consistency, LongFunction<? extends @Nullable T> query) {
+        return new Read<T>(consistency, query).assembled();
+    }
+
+    /** A read of the state that this node has, also where it is kept apart from its group. */
+    public <T> Mono<T> inspect(LongFunction<? extends @Nullable T> query) {
+        return new Read<T>(null, query).assembled();
+    }
+
+    private <T> void begin(
+            CoreSubscriber<? super T> subscriber,
+            @Nullable Consistency consistency,
+            LongFunction<? extends @Nullable T> query) {
+        QueryRead<T> read = new QueryRead<>(
+                subscriber,
+                query,
+                node.signals(),
+                reads,
+                node.nanoTime() + node.config().requestTimeout().toNanos(),
+                consistency == Consistency.LEASE);
+        subscriber.onSubscribe(read);
+        RaftException refused = applier.refusal();
+        if (refused == null) {
+            refused = reads.reserve();
+        }
+        if (refused != null) {
+            refuse(read, refused);
+        } else if (!read.begin()) {
+            reads.release();
+        } else if (consistency == null) {
+            reads.submitLocal(read);
+        } else if (consistency == Consistency.STALE) {
+            reads.submitStale(read);
+        } else {
+            reads.submit(read);
+        }
+    }
+
+    private void refuse(QueryRead<?> read, RaftException why) {
+        if (node.signals().backlog() > PendingProposal.ToSubscriber.MAX_QUEUED_REFUSALS) {
+            read.refuse(why); // the signal thread is blocked: better on the caller's thread than without a bound
+        } else {
+            node.signals().post(() -> read.refuse(why));
+        }
+    }
+
+    /** What {@code Mono.create} would do, without its further objects for each read. */
+    private final class Read<T> extends Mono<T> {
+        private final @Nullable Consistency consistency; // null: whatever this node has
+        private final LongFunction<? extends @Nullable T> query;
+
+        Read(@Nullable Consistency consistency, LongFunction<? extends @Nullable T> query) {
+            this.consistency = consistency;
+            this.query = query;
+        }
+
+        /** With what hooks of Reactor add. */
+        Mono<T> assembled() {
+            return onAssembly(this);
+        }
+
+        @Override
+        public void subscribe(CoreSubscriber<? super T> subscriber) {
+            begin(subscriber, consistency, query);
+        }
+    }
+}

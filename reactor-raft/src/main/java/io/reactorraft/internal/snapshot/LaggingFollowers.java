@@ -1,0 +1,173 @@
+package io.reactorraft.internal.snapshot;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Alarm;
+import io.reactorraft.core.Status;
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.spi.PeerStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Followers that this leader cannot bring up to date, though they answer it. An alarm names them, and why.
+ *
+ * <p>A snapshot that was sent in vain would fail again in the same way. So each failure doubles the pause before the next attempt.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+public final class LaggingFollowers {
+
+    /** Snapshots in a row that came to nothing, and so raise the alarm. */
+    static final int FAILURES = 3;
+
+    /** The pause is two to this power election timeouts at most. */
+    static final int MOST_DOUBLINGS = 6;
+
+    /** A follower that lacks entries and takes none for so long is stuck. */
+    static final Duration STUCK = Duration.ofSeconds(30);
+
+    /** One that takes entries, but never all that were there a moment before, is too slow after this time. */
+    static final Duration TOO_SLOW = Duration.ofMinutes(10);
+
+    private final NodeSettings settings;
+    private final NodeServices services;
+    private final Map<String, Follower> followers = new HashMap<>();
+
+    private static final class Follower {
+        private int failures;
+        private long failedNanos;
+        private String cause = ""; // empty: nobody said
+        private ByteString run = ByteString.EMPTY; // the start of its process that the failures belong to
+        private long arrived; // the snapshot that it has, and has yet to load; 0: none
+        private long match = -1;
+        private long movedNanos;
+        private long aim; // the end of the leader's log when it had last caught up
+        private long aimedNanos;
+
+        void failed(String why, long nowNanos) {
+            failures++;
+            failedNanos = nowNanos;
+            cause = why;
+        }
+
+        void sees(Status.PeerProgress progress, long end, boolean isBusy, long nowNanos) {
+            if (progress.match() != match || isBusy) {
+                movedNanos = nowNanos;
+            }
+            match = progress.match();
+            if (progress.state() == Status.ProgressState.REPLICATE) {
+                failures = 0;
+                arrived = 0;
+            }
+            if (match >= aim) {
+                movedNanos = nowNanos;
+                aim = end;
+                aimedNanos = nowNanos;
+            }
+        }
+
+        @Nullable
+        String trouble(long nowNanos) {
+            if (failures >= FAILURES && !cause.isEmpty()) {
+                return "does not get the snapshot that it needs (" + cause + ")";
+            }
+            if (nowNanos - movedNanos > STUCK.toNanos()) {
+                return "answers, but has taken nothing for more than " + STUCK;
+            }
+            return nowNanos - aimedNanos > TOO_SLOW.toNanos() ? "has not caught up for more than " + TOO_SLOW : null;
+        }
+    }
+
+    LaggingFollowers(NodeSettings settings, NodeServices services) {
+        this.settings = settings;
+        this.services = services;
+    }
+
+    /** Whether the snapshot at this index may be sent now. Else the latest ones were sent in vain, and it has to wait. */
+    synchronized boolean mayTry(String peer, long index, long nowNanos) {
+        Follower known = followers.get(peer);
+        if (known == null) {
+            return true;
+        }
+        if (known.arrived >= index) { // it has saved the snapshot, and does not load it
+            known.arrived = 0; // counted once: the core asks again and again during the pause
+            known.failed("", nowNanos);
+        }
+        long pause = known.failures < 2
+                ? 0
+                : settings.config().electionTimeout().toNanos() << Math.min(known.failures - 2, MOST_DOUBLINGS);
+        return nowNanos - known.failedNanos >= pause || !run(peer).equals(known.run); // it may have a larger disk now
+    }
+
+    /** The follower did not get the snapshot. */
+    synchronized void failed(String peer, Throwable why, long nowNanos) {
+        Follower known = followers.computeIfAbsent(peer, first -> new Follower());
+        known.failed(Objects.requireNonNullElse(why.getMessage(), why.toString()), nowNanos);
+        known.run = run(peer);
+    }
+
+    /** The follower has the snapshot, and is told to load it. */
+    synchronized void arrived(String peer, long index) {
+        Follower known = followers.computeIfAbsent(peer, first -> new Follower());
+        known.arrived = index;
+        known.run = run(peer);
+    }
+
+    private ByteString run(String peer) {
+        for (PeerStatus each : services.transport().status(settings.groupId())) {
+            if (each.peerId().equals(peer) && each.standing() != null) {
+                return each.standing().getRunId();
+            }
+        }
+        return ByteString.EMPTY;
+    }
+
+    /** This node does not lead any more. */
+    synchronized void forget() {
+        followers.clear();
+    }
+
+    /**
+     * Once in an election timeout, on a leader: which followers it cannot bring up to date.
+     *
+     * @param end of this leader's log: without a majority nothing more is committed
+     * @param isThere whether a follower answers; the status shows those that do not
+     * @param isBusy whether a snapshot is on its way to it, or is being taken for it
+     */
+    public synchronized List<Alarm> survey(
+            Map<String, Status.PeerProgress> progress,
+            long end,
+            Predicate<String> isThere,
+            Predicate<String> isBusy,
+            long nowNanos) {
+        followers.keySet().retainAll(progress.keySet());
+        List<Alarm> alarms = new ArrayList<>();
+        progress.forEach((id, seen) -> {
+            if (id.equals(settings.id())) {
+                return;
+            }
+            Follower follower = followers.computeIfAbsent(id, first -> new Follower());
+            follower.sees(seen, end, isBusy.test(id), nowNanos);
+            if (!isThere.test(id)) {
+                follower.aim = 0; // it begins anew once it is back
+                follower.movedNanos = nowNanos;
+                return;
+            }
+            String trouble = follower.trouble(nowNanos);
+            if (trouble != null) {
+                alarms.add(new Alarm(
+                        Alarm.Kind.MEMBER_BEHIND,
+                        "cannot bring " + id + " up to date: it " + trouble + ". It is at index " + seen.match()
+                                + " of " + end + ". Look at its alarms, its disk and its log"));
+            }
+        });
+        return alarms;
+    }
+}

@@ -1,0 +1,11 @@
+/**
+ * Takes snapshots, compacts the log before them, and sends and receives them.
+ *
+ * <p><b>Threads.</b> The loop decides. The state is captured on the apply thread, and stored on the snapshot store's thread.
+ *
+ * <p><b>Shows.</b> {@code SnapshotTaker} and {@code SnapshotTransfers}.
+ */
+@NullMarked
+package io.reactorraft.internal.snapshot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,33 @@
+package io.reactorraft.internal.state;
+
+import io.reactorraft.replicated.Roster;
+import io.reactorraft.replicated.SharedSettings;
+import java.util.SortedMap;
+
+/**
+ * All that other threads know of the replicated state. The applier replaces the view after each batch. It keeps the view while it applies
+ * entries again after a skip, so the view never runs backwards.
+ *
+ * @param program what applies the entries; it never changes
+ * @param index of the last entry that was applied
+ * @param logBytes bytes of entries applied since the process began
+ * @param rulesVersion of the application's rules in force
+ * @param parts that the group has, each with the version in force
+ * @param timeMillis the time of the log
+ * @param takesCommands whether all members had a state machine before the first command came
+ * @param hasCommands whether they had, or commands came all the same
+ * @param skippedIndex the latest entry that was passed over; 0: none
+ */
+public record AppliedView(
+        Program program,
+        long index,
+        long logBytes,
+        Roster roster,
+        SharedSettings settings,
+        int rulesVersion,
+        SortedMap<String, Integer> parts,
+        long timeMillis,
+        boolean takesCommands,
+        boolean hasCommands,
+        long skippedIndex,
+        int openSessions) {}

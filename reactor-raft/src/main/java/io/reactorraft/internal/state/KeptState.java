@@ -1,0 +1,88 @@
+package io.reactorraft.internal.state;
+
+import io.reactorraft.StateMachine;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * A state that a snapshot stands for without holding its bytes, kept in memory. A new state machine has that state anyway. A state machine
+ * that has applied commands needs the bytes to get back there, or it would apply the same commands twice.
+ *
+ * <p><b>Threads.</b> Apply thread, but for {@link #failureFor} and {@link #awaitFor}.
+ */
+public final class KeptState {
+    private final StateMachine<?, ?> machine;
+    private volatile @Nullable Mono<List<ByteBuffer>> kept;
+    private volatile @Nullable Throwable failure;
+    private volatile long neededUpTo = -1;
+
+    KeptState(StateMachine<?, ?> machine) {
+        this.machine = machine;
+    }
+
+    /**
+     * Captures the present state, unless a state is kept already. The state machine can take commands even if that fails.
+     *
+     * @param index snapshots up to this index lack the state
+     */
+    void keep(int version, long index) {
+        neededUpTo = index;
+        if (kept != null) {
+            return;
+        }
+        Mono<List<ByteBuffer>> captured;
+        try {
+            captured = machine.snapshot(version)
+                    .map(ReplicatedState::copy)
+                    .collectList()
+                    .cache();
+        } catch (RuntimeException | Error failed) {
+            captured = Mono.error(failed);
+        }
+        kept = captured;
+        captured.subscribe(buffers -> {}, failed -> failure = failed);
+    }
+
+    /** Why the state that the snapshot at this index lacks could not be kept; null if nothing is amiss so far. */
+    public @Nullable Throwable failureFor(long snapshotIndex) {
+        return snapshotIndex <= neededUpTo ? failure : null;
+    }
+
+    /** Completes once the state that the snapshot at this index lacks is kept. */
+    public Mono<Void> awaitFor(long snapshotIndex) {
+        return snapshotIndex <= neededUpTo ? buffers().then() : Mono.empty();
+    }
+
+    private Flux<ByteBuffer> buffers() {
+        Mono<List<ByteBuffer>> captured = kept;
+        return captured == null
+                ? Flux.empty()
+                : captured.flatMapIterable(buffers -> buffers).map(ByteBuffer::asReadOnlyBuffer);
+    }
+
+    /** Brings the state machine back to the kept state. {@code whose} names the state machine in the error if no state is kept. */
+    Mono<Void> restore(String whose) {
+        return kept == null
+                ? Mono.error(new IllegalStateException(
+                        "the snapshot is from before the group had " + whose + ": restart this member"))
+                : buffers().then(Mono.defer(() -> machine.restore(buffers())));
+    }
+
+    /**
+     * Has the state machine load its content of a snapshot. A snapshot that the state machine did not write itself may be empty, and {@code
+     * restore} may then change nothing. So the state of a new state machine is kept after an empty snapshot, and replaces later empty ones.
+     */
+    Mono<Void> load(SnapshotContent content, boolean isNew, int version, long index) {
+        return machine.restore(content.ofStateMachine().switchIfEmpty(buffers().onErrorComplete()))
+                .then(content.wasRead())
+                .doOnNext(end -> {
+                    if (isNew && content.isEmpty()) {
+                        keep(version, index);
+                    }
+                })
+                .then();
+    }
+}

@@ -1,0 +1,181 @@
+package io.reactorraft.internal.state;
+
+import io.reactorraft.StateMachine;
+import io.reactorraft.proto.GroupState;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.replicated.NewerRulesException;
+import io.reactorraft.replicated.RuntimeState;
+import io.reactorraft.spi.StartRefusedException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * One part of the replicated state: its state machine, and what that has been given. The application's own state machine is the part
+ * without a name.
+ *
+ * <p><b>Threads.</b> The state machine is called on the apply thread only. What does not call it may be asked on any thread.
+ */
+public final class PartState {
+    private final Machine<?, ?> machine;
+    private final int knownVersion;
+    private final KeptState first;
+    private final KeptState afterEmptySnapshot;
+    private volatile boolean isUsed; // the state machine was given something
+    private volatile @Nullable StateMachineUse use;
+    private boolean hasCommands;
+
+    PartState(Machine<?, ?> machine) {
+        this.machine = machine;
+        this.knownVersion = Math.max(RuntimeState.FIRST_RULES, machine.state().version());
+        this.first = new KeptState(machine.state());
+        this.afterEmptySnapshot = new KeptState(machine.state());
+    }
+
+    public Machine<?, ?> machine() {
+        return machine;
+    }
+
+    public String name() {
+        return machine.part();
+    }
+
+    /** Whether this is the application's own state machine. */
+    boolean isApplications() {
+        return name().isEmpty();
+    }
+
+    /** False for the application of a node that was built without a state machine. */
+    boolean isPresent() {
+        return !(machine.state() instanceof ElectionOnly);
+    }
+
+    /** See {@link StateMachine#isFirstStateMachine}. */
+    boolean isFirstStateMachine() {
+        return machine.state().isFirstStateMachine();
+    }
+
+    /** The latest version of its rules that this program knows. */
+    int knownVersion() {
+        return knownVersion;
+    }
+
+    /** The same, as snapshots and first members note it; 0: there is no state machine. */
+    int stateVersion() {
+        return isPresent() ? knownVersion : 0;
+    }
+
+    /** Whether the state may rest on commands. Apply thread. */
+    boolean hasCommands() {
+        return hasCommands;
+    }
+
+    /** The states that snapshots may lack. */
+    public Stream<KeptState> kept() {
+        return Stream.of(first, afterEmptySnapshot);
+    }
+
+    /** Takes the state machine for this node alone. */
+    void take(String group, String node) {
+        if (isPresent()) {
+            use = StateMachineUse.by(group, node, machine.state());
+        }
+    }
+
+    /** The node has ended. */
+    void end() {
+        StateMachineUse taken = use;
+        if (taken != null) {
+            taken.end(isUsed);
+        }
+    }
+
+    /** The group begins with the part after this index. What it begins with is kept, because a snapshot from before does not have it. */
+    void begin(int version, long index) {
+        if (!hasCommands) {
+            first.keep(version, index);
+        }
+    }
+
+    /** A command is about to be applied. */
+    void commandComes() {
+        isUsed = true;
+        hasCommands = true;
+    }
+
+    void timeSetBack(Instant time) {
+        isUsed = true;
+        machine.state().timeSetBack(time);
+    }
+
+    void begunAnew(int version) {
+        isUsed = true;
+        machine.state().begunAnew(version);
+    }
+
+    Flux<ByteBuffer> capture(int version) {
+        return machine.state()
+                .snapshot(Math.max(RuntimeState.FIRST_RULES, version))
+                .map(ReplicatedState::copy);
+    }
+
+    /** Replaces the state by what the snapshot has for this part. */
+    Mono<Void> restore(SnapshotMetadata snapshot, SnapshotContent content) {
+        GroupState group = snapshot.getGroup();
+        return SnapshotShare.dependsOnContent(group, this)
+                ? content.hasState().flatMap(has -> restore(SnapshotShare.of(group, this, has), snapshot, content))
+                : restore(SnapshotShare.of(group, this, false), snapshot, content);
+    }
+
+    private Mono<Void> restore(SnapshotShare share, SnapshotMetadata snapshot, SnapshotContent content) {
+        long index = snapshot.getIndex();
+        return switch (share.kind()) {
+            case NOTHING ->
+                Mono.error(new StartRefusedException(
+                        StartRefusedException.Kind.DAMAGED,
+                        "the snapshot at index " + index + " lacks the state of the state machine: a member"
+                                + " without one took it, after commands. Replace this member"));
+            case FIRST_STATE -> beginAgain(index);
+            case BYTES -> load(share, snapshot, content);
+            case PERHAPS_EMPTY_STATE ->
+                load(share, snapshot, content)
+                        .onErrorMap(
+                                error -> !content.hasFailed() && !(error instanceof NewerRulesException),
+                                error -> new StartRefusedException(
+                                        StartRefusedException.Kind.DAMAGED,
+                                        "the state machine cannot read the snapshot at index " + index
+                                                + ", which is empty like those of members without one. See"
+                                                + " StateMachine.isFirstStateMachine: " + error,
+                                        error));
+        };
+    }
+
+    private Mono<Void> beginAgain(long index) {
+        if (isApplications()) { // no entry begins it
+            begin(RuntimeState.FIRST_RULES, index);
+        }
+        return isUsed && isPresent() ? first.restore(description()) : Mono.empty();
+    }
+
+    private Mono<Void> load(SnapshotShare share, SnapshotMetadata snapshot, SnapshotContent content) {
+        if (!isPresent() && snapshot.getGroup().getTakesCommands()) {
+            return Mono.error(new NewerRulesException(
+                    "the snapshot holds the state of a state machine, and this member was built without one"));
+        }
+        boolean isNew = !isUsed;
+        isUsed = true;
+        hasCommands |= share.hadCommands();
+        return afterEmptySnapshot
+                .load(content, isNew, share.rules(), snapshot.getIndex())
+                .onErrorMap(
+                        error -> share.writer() > knownVersion && !content.hasFailed(),
+                        error -> NewerRulesException.unreadable(description(), share.writer(), knownVersion, error));
+    }
+
+    private String description() {
+        return isApplications() ? "the state machine" : "the part '" + name() + "'";
+    }
+}

@@ -1,0 +1,278 @@
+package io.reactorraft.internal.state;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.core.TermStarts;
+import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.internal.directory.MemberEntries;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.EntryType;
+import io.reactorraft.proto.GroupState;
+import io.reactorraft.proto.MemberList;
+import io.reactorraft.proto.MembershipChange;
+import io.reactorraft.proto.Part;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.replicated.NewerRulesException;
+import io.reactorraft.replicated.Roster;
+import io.reactorraft.replicated.RuntimeState;
+import io.reactorraft.spi.StartRefusedException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * The whole state of a replica at one index: the application's state machine, the parts beside it, the {@link
+ * RuntimeState} and the members ({@link Roster}). A snapshot captures all of it, and replaces all of it.
+ *
+ * <p>Sessions may be large, and a snapshot's metadata must not be. So sessions are the first bytes of its content.
+ *
+ * <p><b>Threads.</b> Apply thread only. Other threads get a {@link #view}.
+ */
+public final class ReplicatedState {
+
+    /** Sessions are cut into buffers of this size. */
+    static final int PIECE_BYTES = 1 << 20;
+
+    /** Bytes that an entry takes in the log beside its data, roughly. */
+    private static final int ENTRY_OVERHEAD_BYTES = 32;
+
+    private final Machines<?, ?> machines;
+    private final PartState application;
+    private final RuntimeState runtime = new RuntimeState();
+    private final TermStarts terms = new TermStarts();
+    private Roster roster = Roster.EMPTY;
+    private long index;
+    private long term;
+    private long bytes;
+
+    public ReplicatedState(Machines<?, ?> machines) {
+        this.machines = machines;
+        this.application = machines.application();
+    }
+
+    /**
+     * A snapshot that is not written yet.
+     *
+     * @param content may be subscribed to on any thread, while further entries are applied
+     * @param logBytes bytes of entries applied since the process began
+     */
+    public record Captured(SnapshotMetadata metadata, Flux<ByteBuffer> content, long logBytes) {}
+
+    public Machines<?, ?> machines() {
+        return machines;
+    }
+
+    public RuntimeState runtime() {
+        return runtime;
+    }
+
+    public AppliedView view() {
+        return new AppliedView(
+                machines.program(),
+                index,
+                bytes,
+                roster,
+                runtime.settings(),
+                runtime.rulesVersion(),
+                runtime.parts(),
+                runtime.timeMillis(),
+                runtime.takesCommands(),
+                application.hasCommands() || runtime.takesCommands(),
+                runtime.skippedIndex(),
+                runtime.sessions().size());
+    }
+
+    /** A command is about to be applied to this part. Answers the version of the rules to follow. */
+    public int commandComes(String part) {
+        if (!part.isEmpty()) {
+            machines.part(part, 0).commandComes();
+            return runtime.parts().getOrDefault(part, 0);
+        }
+        if (!application.isPresent() && runtime.takesCommands()) {
+            throw new NewerRulesException("the entry is a command, and this member was built without a state machine");
+        }
+        application.commandComes();
+        return runtime.rulesVersion();
+    }
+
+    /** The group goes on with these parts, in these versions. This member halts here if it does not know them. */
+    public void beginParts(List<Part> begun) {
+        SortedMap<String, Integer> before = runtime.parts();
+        for (Part part : begun) {
+            PartState state = machines.part(part.getName(), part.getVersion());
+            Integer inForce = before.get(part.getName());
+            if (inForce == null) {
+                state.begin(part.getVersion(), index);
+            } else if (inForce == RuntimeState.FOUNDED_WITH) {
+                state.begunAnew(part.getVersion());
+            }
+        }
+    }
+
+    /** The time of the log was set back. */
+    public void timeSetBack(Instant time) {
+        application.timeSetBack(time);
+        runtime.parts().keySet().forEach(part -> machines.part(part, 0).timeSetBack(time));
+    }
+
+    /** Stops a member that does not know the group's rules: its state would differ from the others' without notice. */
+    public void requireKnown(int rulesVersion) {
+        if (rulesVersion > application.knownVersion()) {
+            throw new NewerRulesException(rulesVersion, application.knownVersion());
+        }
+    }
+
+    /** The index of the last entry that was applied. */
+    public long index() {
+        return index;
+    }
+
+    /** Counts the entry as applied. */
+    public void applied(Entry entry) {
+        if (entry.getType() != EntryType.ENTRY_NORMAL) {
+            roster = roster.after(entry);
+        }
+        bytes += entry.getData().size() + ENTRY_OVERHEAD_BYTES;
+        follow(entry);
+    }
+
+    private void follow(Entry entry) {
+        if (entry.getTerm() != term) {
+            terms.append(term, entry);
+        }
+        term = entry.getTerm();
+        index = entry.getIndex();
+    }
+
+    /** Tells the state machines if the group begins anew with this change of the configuration. Before it is {@link #applied}. */
+    public void tellIfBegunAnew(Entry change) {
+        MembershipChange told = MemberEntries.toldBy(change);
+        if (told.getGeneration() > roster.generation()) {
+            runtime.parts().entrySet().stream()
+                    .filter(part -> part.getValue() != RuntimeState.FOUNDED_WITH) // else it is told when it begins
+                    .forEach(part ->
+                            machines.part(part.getKey(), part.getValue()).begunAnew(part.getValue()));
+        }
+        if (told.getStateMachines() == 0) {
+            return;
+        }
+        boolean beginsWithState = !told.getGenesis().isEmpty() && change.getIndex() > Genesis.INDEX;
+        runtime.begin(beginsWithState ? told.getStateMachines() : RuntimeState.FIRST_RULES);
+        if (beginsWithState || told.getGeneration() > roster.generation()) {
+            requireKnown(runtime.rulesVersion());
+            application.begunAnew(runtime.rulesVersion());
+        }
+    }
+
+    /** Sets the members that the group is to become. */
+    public void aimAt(ByteString target) throws InvalidProtocolBufferException {
+        roster = roster.aimingAt(MemberList.parseFrom(target));
+    }
+
+    /** Passes over the entry, as all replicas do. */
+    public void skipped(Entry entry) {
+        runtime.skipped(entry.getIndex());
+        follow(entry);
+    }
+
+    public Captured capture(String groupId) {
+        Flux<ByteBuffer> ofMachine = application.capture(runtime.rulesVersion());
+        List<Flux<ByteBuffer>> ofParts = captureParts();
+        GroupState.Builder group =
+                runtime.capture().setStateVersion(application.stateVersion()).setHadCommands(application.hasCommands());
+        group.getPartsBuilderList()
+                .forEach(part ->
+                        part.setStateVersion(machines.part(part.getName(), 0).knownVersion()));
+        GroupState sessions =
+                GroupState.newBuilder().addAllSessions(group.getSessionsList()).build();
+        group.clearSessions().setSessionBytes(sessions.getSerializedSize());
+        roster.into(group);
+        group.addAllTermStarts(terms.all());
+        SnapshotMetadata metadata = SnapshotMetadata.newBuilder()
+                .setGroupId(groupId)
+                .setIndex(index)
+                .setTerm(term)
+                .setConfState(roster.confState())
+                .setGroup(group)
+                .build();
+        Flux<ByteBuffer> content =
+                Flux.defer(() -> pieces(sessions)).concatWith(SnapshotContent.join(ofParts, ofMachine));
+        return new Captured(metadata, content, bytes);
+    }
+
+    /** What the parts write, in the order of their names. */
+    private List<Flux<ByteBuffer>> captureParts() {
+        List<Flux<ByteBuffer>> captured = new ArrayList<>();
+        runtime.parts()
+                .forEach((name, version) ->
+                        captured.add(machines.part(name, version).capture(version)));
+        return captured;
+    }
+
+    /** The state machine may fill a buffer again once it has emitted it, and the disk comes to it later. */
+    public static ByteBuffer copy(ByteBuffer buffer) {
+        return ByteBuffer.allocate(buffer.remaining()).put(buffer.duplicate()).flip();
+    }
+
+    private static Flux<ByteBuffer> pieces(GroupState sessions) {
+        ByteString whole = sessions.toByteString();
+        List<ByteBuffer> pieces = new ArrayList<>();
+        for (int from = 0; from < whole.size(); from += PIECE_BYTES) {
+            pieces.add(whole.substring(from, Math.min(whole.size(), from + PIECE_BYTES))
+                    .asReadOnlyByteBuffer());
+        }
+        return Flux.fromIterable(pieces);
+    }
+
+    /**
+     * Replaces the state by the snapshot.
+     *
+     * @param content signals on the apply thread, and begins anew for each subscriber: every state machine reads its own pieces
+     * @param applyThread where state machines are called
+     */
+    public Mono<Void> restore(SnapshotMetadata snapshot, Flux<ByteBuffer> content, Scheduler applyThread) {
+        return Mono.defer(() -> {
+                    GroupState group = snapshot.getGroup();
+                    requireKnown(RuntimeState.rulesOf(group));
+                    group.getPartsList().forEach(part -> machines.part(part.getName(), part.getVersion()));
+                    SnapshotContent own = SnapshotContent.ofApplication(content, group);
+                    return application
+                            .restore(snapshot, own)
+                            .then(own.wasRead())
+                            .flatMap(end -> restoreParts(snapshot, content, applyThread)
+                                    .then(Mono.<Void>fromCallable(() -> {
+                                        restored(snapshot, end);
+                                        return null;
+                                    })));
+                })
+                .onErrorMap(
+                        NewerRulesException.class,
+                        tooOld -> new StartRefusedException(
+                                StartRefusedException.Kind.NEWER, String.valueOf(tooOld.getMessage()), tooOld));
+    }
+
+    private Mono<Void> restoreParts(SnapshotMetadata snapshot, Flux<ByteBuffer> content, Scheduler applyThread) {
+        return Flux.fromIterable(machines.parts())
+                .concatMap(part -> Mono.defer(() -> part.restore(
+                                snapshot, SnapshotContent.ofPart(content, snapshot.getGroup(), part.name())))
+                        .subscribeOn(applyThread))
+                .then();
+    }
+
+    private void restored(SnapshotMetadata snapshot, ByteString sessions) throws InvalidProtocolBufferException {
+        GroupState group = snapshot.getGroup();
+        if (sessions.size() != group.getSessionBytes()) {
+            throw new IllegalStateException("the snapshot at " + snapshot.getIndex() + " ends within its sessions");
+        }
+        runtime.restore(group.toBuilder().mergeFrom(sessions).build());
+        roster = Roster.of(snapshot.getConfState(), group);
+        terms.restore(group.getTermStartsList());
+        term = snapshot.getTerm();
+        index = snapshot.getIndex();
+    }
+}

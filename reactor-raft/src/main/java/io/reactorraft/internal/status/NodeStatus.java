@@ -1,0 +1,265 @@
+package io.reactorraft.internal.status;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Peer;
+import io.reactorraft.RaftStatus;
+import io.reactorraft.core.RaftRole;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.apply.ApplierHalt;
+import io.reactorraft.internal.context.Lifecycle;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.leadership.LeadershipBroadcaster;
+import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.internal.proposal.GroupClock;
+import io.reactorraft.internal.proposal.KnownRules;
+import io.reactorraft.internal.state.Program;
+import io.reactorraft.proto.Standing;
+import io.reactorraft.replicated.Roster;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node shows of itself: a {@link RaftStatus} to people, a {@link Standing} to its peers, and gauges to whoever measures.
+ * Each turn of the loop renews it.
+ *
+ * <p><b>Threads.</b> The loop writes. {@link #latest}, {@link #standing}, {@link #isBehind}, {@link #isReplaying} and {@link
+ * #heard} may be called from any thread.
+ */
+public final class NodeStatus implements RunLoop.Turn {
+
+    /** While it reads its log back, a node makes peers wait whose disk the log has not named yet; no longer than so many election timeouts. */
+    static final int REPLAY_TIMEOUTS = 10;
+
+    private final NodeContext node;
+    private final MemberDirectory members;
+    private final LeadershipBroadcaster leadership;
+    private final Applier<?, ?> applier;
+    private final NodeFitness health;
+    private final GroupClock clock;
+    private final PeerView view;
+    private final KnownRules rules;
+    private final Gauges gauges;
+    private final long tickNanos;
+    private volatile Supplier<List<Alarm>> search = List::of;
+    private volatile @Nullable LoopBeginning begun;
+    private volatile @Nullable RaftStatus status;
+    private volatile Standing standing = Standing.getDefaultInstance();
+    private volatile List<Alarm> peerAlarms = List.of();
+    private List<Alarm> followerAlarms = List.of();
+    private List<Peer> peers = List.of();
+    private List<RaftStatus.Part> parts = List.of();
+    private SortedMap<String, Integer> partsInForce = Collections.emptySortedMap();
+    private Roster shown = Roster.EMPTY;
+
+    /** The core, and how far its log was when the loop began. */
+    private record LoopBeginning(RawNode core, long committed, long lastIndex, long nanos) {}
+
+    public NodeStatus(
+            NodeContext node,
+            MemberDirectory members,
+            LeadershipBroadcaster leadership,
+            Applier<?, ?> applier,
+            NodeFitness health,
+            GroupClock clock) {
+        this.node = node;
+        this.members = members;
+        this.leadership = leadership;
+        this.applier = applier;
+        this.health = health;
+        this.clock = clock;
+        this.view = new PeerView(node, members);
+        this.rules = new KnownRules(node, members, applier::view);
+        this.gauges = new Gauges(node, applier);
+        this.tickNanos = node.config().heartbeatInterval().toNanos();
+    }
+
+    /** The node waits for its group meanwhile, and these alarms say whom for. */
+    public void searches(Supplier<List<Alarm>> alarms) {
+        search = alarms;
+    }
+
+    /** The log is recovered. */
+    public void begin(RawNode core) {
+        begun = new LoopBeginning(core, core.commitIndex(), core.lastIndex(), node.nanoTime());
+        take(core);
+    }
+
+    /** The node at this moment. A subscriber that was told of a leadership finds it here, even before the loop has ended its turn. Any thread. */
+    public RaftStatus latest() {
+        RaftStatus now = status;
+        if (now != null) {
+            boolean hasEnded = node.lifecycle().state() == Lifecycle.State.CLOSED;
+            return hasEnded && now.leadership().leaderId() != null
+                    ? Statuses.withoutLeader(now)
+                    : Statuses.with(now, leadership.latest());
+        }
+        List<Alarm> whileItStarts =
+                applier.restoresForLong(node.nanoTime()) ? List.of(health.slowAlarm()) : search.get();
+        return Statuses.withoutLog(leadership.latest(), whileItStarts, node.nanoTime());
+    }
+
+    /**
+     * Whether it has yet to apply what it knew to be committed when it started, and so may not know who its members are. Any
+     * thread.
+     */
+    public boolean isBehind() {
+        LoopBeginning then = begun;
+        return then == null || latest().appliedIndex() < then.committed;
+    }
+
+    /** The same, for a bounded time: a state machine may take long, or halt. Any thread. */
+    public boolean isReplaying() {
+        LoopBeginning then = begun;
+        long patience = REPLAY_TIMEOUTS * node.config().electionTimeout().toNanos();
+        return then != null && isBehind() && applier.halt() == null && node.nanoTime() - then.nanos < patience;
+    }
+
+    /** The peer answered a heartbeat. Any thread. */
+    public void heard(String peerId) {
+        view.heard(peerId, node.nanoTime());
+    }
+
+    /** For how long the peer has answered no heartbeat; null: it never has. Any thread. */
+    public @Nullable Duration silence(String peerId) {
+        return view.silence(peerId, node.nanoTime());
+    }
+
+    /** How all members are, as of the latest {@link #refresh}. Loop only. */
+    public List<Peer> peers() {
+        return peers;
+    }
+
+    /** What operators should know of the peers. Loop only. */
+    public void raise(List<Alarm> ofPeers) {
+        peerAlarms = ofPeers;
+    }
+
+    /** What keeps followers of this leader from catching up. Loop only. */
+    public void raiseOfFollowers(List<Alarm> ofFollowers) {
+        followerAlarms = ofFollowers;
+    }
+
+    /** Looks at all members anew. That costs more than the rest, and is done now and then. Loop only. */
+    public void refresh(RawNode core) {
+        Peer.Standing own = new Peer.Standing(
+                leadership.latest().role(),
+                core.term(),
+                PeerView.nullIfEmpty(core.vote()),
+                PeerView.nullIfEmpty(core.leaderId()));
+        peers = view.peers(core, node.nanoTime(), own);
+        parts = rules.parts();
+    }
+
+    /** Measures where the node stands. Loop only. */
+    public void measure(RawNode core) {
+        gauges.measure(core, leadership.latest().leading(), peers);
+    }
+
+    @Override
+    public boolean take(RawNode core) {
+        Roster known = members.roster();
+        SortedMap<String, Integer> inForce = applier.view().parts();
+        if (!known.equals(shown) || !inForce.equals(partsInForce)) {
+            shown = known;
+            partsInForce = inForce;
+            refresh(core);
+        }
+        show(core, node.services().log().view(node.groupId()).firstIndex());
+        renewStanding(core);
+        return false;
+    }
+
+    private void show(RawNode core, long firstIndex) {
+        status = new RaftStatus(
+                leadership.latest(),
+                firstIndex,
+                core.lastIndex(),
+                core.commitIndex(),
+                core.appliedIndex(),
+                peers,
+                alarms(),
+                timers(core),
+                parts,
+                node.nanoTime());
+    }
+
+    private List<Alarm> alarms() {
+        if (peerAlarms.isEmpty() && followerAlarms.isEmpty() && clock.alarms().isEmpty()) {
+            return health.alarms();
+        }
+        return Stream.of(health.alarms(), peerAlarms, followerAlarms, clock.alarms())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private RaftStatus.Timers timers(RawNode core) {
+        return new RaftStatus.Timers(
+                Duration.ofNanos(tickNanos * core.electionTicksLeft()),
+                core.role() == RaftRole.LEADER ? Duration.ofNanos(tickNanos * core.heartbeatTicksLeft()) : null);
+    }
+
+    private void renewStanding(RawNode core) {
+        Standing before = standing;
+        String role = leadership.latest().role().name();
+        boolean same = before.getTerm() == core.term()
+                && before.getRole().equals(role)
+                && before.getVote().equals(core.vote())
+                && before.getLeaderId().equals(core.leaderId());
+        if (!same) {
+            Program program = applier.view().program();
+            standing = Standing.newBuilder()
+                    .setRole(role)
+                    .setTerm(core.term())
+                    .setVote(core.vote())
+                    .setLeaderId(core.leaderId())
+                    .setRulesVersion(program.knownRules())
+                    .setRuntimeVersion(KnownRules.LATEST)
+                    .setStateMachine(program.kind())
+                    .addAllParts(program.parts())
+                    .setMaxEntryBytes(node.services().log().maxEntryBytes())
+                    .build();
+        }
+    }
+
+    /** Where this node stands, as its peers are told. Any thread. */
+    public Standing standing() {
+        LoopBeginning then = begun;
+        if (then == null) {
+            return Standing.getDefaultInstance();
+        }
+        ApplierHalt.WayBack wayBack = applier.wayBack();
+        return standing.toBuilder()
+                .setHaltedIndex(wayBack == null ? 0 : wayBack.from().index())
+                .setCannotUndo(wayBack == null ? "" : wayBack.obstacle())
+                .setFounding(members.roster().founding())
+                .addAllMembers(members.roster().members().keySet())
+                .setRunId(node.bootId())
+                .setBegunAt(then.lastIndex)
+                .setHeldIndex(latest().appliedIndex())
+                .setUnsynced(!node.services().log().isSynced())
+                .build();
+    }
+
+    /** The term that the core has come to; 0 if there was no core. Loop only. */
+    public long term() {
+        LoopBeginning then = begun;
+        return then == null ? 0 : then.core.term();
+    }
+
+    /** Nothing happens to the core any more: shows what it has come to. Loop only. */
+    public void end() {
+        LoopBeginning then = begun;
+        if (then != null) {
+            show(then.core, latest().firstIndex()); // the log may have been closed already
+            gauges.end();
+        }
+    }
+}

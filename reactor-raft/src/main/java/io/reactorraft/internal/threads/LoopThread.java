@@ -1,0 +1,105 @@
+package io.reactorraft.internal.threads;
+
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.Exceptions;
+import reactor.core.scheduler.Scheduler;
+import reactor.util.concurrent.Queues;
+
+/**
+ * Where a node's loop runs: one task after another, on the transport's thread if it lends one, else on the node's own. On the
+ * transport's thread, a message reaches the core and its answer reaches the socket without waking a thread.
+ *
+ * <p>The node's own thread always keeps time. It also takes over if the transport ends before the node.
+ */
+final class LoopThread implements Scheduler {
+    private final Scheduler own;
+    private final Supplier<@Nullable Executor> lent;
+    private final Queue<Runnable> tasks =
+            Queues.<Runnable>unboundedMultiproducer().get();
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final Runnable next = this::runNext;
+
+    /** {@code lent} answers the transport's thread, or null while it lends none. */
+    LoopThread(Scheduler own, Supplier<@Nullable Executor> lent) {
+        this.own = own;
+        this.lent = lent;
+    }
+
+    @Override
+    public Disposable schedule(Runnable work) {
+        Disposable task = Disposables.single();
+        put(work, task);
+        return task;
+    }
+
+    @Override
+    public Disposable schedule(Runnable work, long delay, TimeUnit unit) {
+        Disposable task = Disposables.single();
+        return Disposables.composite(own.schedule(() -> put(work, task), delay, unit), task);
+    }
+
+    @Override
+    public Worker createWorker() {
+        return new TaskWorker(this);
+    }
+
+    @Override
+    public void dispose() {
+        own.dispose();
+    }
+
+    @Override
+    public boolean isDisposed() {
+        return own.isDisposed();
+    }
+
+    /** The work is left out if its task is disposed before its turn comes. */
+    private void put(Runnable work, Disposable task) {
+        if (isDisposed()) {
+            throw Exceptions.failWithRejected();
+        }
+        tasks.add(() -> {
+            if (!task.isDisposed()) {
+                work.run();
+            }
+        });
+        if (waiting.getAndIncrement() == 0) {
+            runSoon();
+        }
+    }
+
+    private void runSoon() {
+        Executor thread = lent.get();
+        if (thread != null) {
+            try {
+                thread.execute(next);
+                return;
+            } catch (RejectedExecutionException ended) {
+                // The transport has ended, so its thread runs none of the tasks any more.
+            }
+        }
+        own.schedule(next);
+    }
+
+    /** One task only: the thread has other work, too. */
+    private void runNext() {
+        try {
+            Runnable task = tasks.poll();
+            if (task != null && !isDisposed()) {
+                task.run();
+            }
+        } finally {
+            if (waiting.decrementAndGet() > 0 && !isDisposed()) {
+                runSoon();
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.reactorraft.internal.threads;
+
+import io.reactorraft.Committed;
+import io.reactorraft.StateMachine;
+import io.reactorraft.spi.Transport;
+import java.time.InstantSource;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Everything about a node that is not deterministic: its threads, its clocks and its seed. A simulation passes virtual
+ * ones, and the same seed gives the same run.
+ *
+ * @param loop runs the core; must never be blocked
+ * @param apply runs the state machine; may be blocked
+ * @param signals runs subscribers
+ * @param timers runs time limits; must go on while loop, apply or signals are blocked
+ * @param owned ends those of them that end with the node
+ * @param wallClock the leader's clock for {@link Committed#time}
+ * @param nanoTime the monotonic clock for time limits
+ * @param seed of randomised election timeouts
+ */
+public record NodeThreads(
+        Scheduler loop,
+        Scheduler apply,
+        Scheduler signals,
+        Scheduler timers,
+        Disposable owned,
+        InstantSource wallClock,
+        LongSupplier nanoTime,
+        long seed) {
+
+    /** {@code needsOneThread}: see {@link StateMachine#needsOneThread}. */
+    public static NodeThreads real(
+            String id, @Nullable Scheduler signals, Transport transport, boolean needsOneThread) {
+        Scheduler apply;
+        Scheduler tell;
+        if (signals == null && !needsOneThread) {
+            NodeCrew crew = new NodeCrew("raft-work-" + id, Schedulers.parallel());
+            apply = crew.duty(true);
+            tell = crew.duty(false);
+        } else {
+            apply = new NodeThread("raft-apply-" + id, true);
+            tell = signals == null ? new NodeThread("raft-signal-" + id, false) : signals;
+        }
+        Scheduler loop = new LoopThread(new NodeThread("raft-loop-" + id, false), transport::loopThread);
+        return new NodeThreads(
+                loop,
+                apply,
+                tell,
+                Schedulers.parallel(),
+                signals == null ? Disposables.composite(loop, apply, tell) : Disposables.composite(loop, apply),
+                InstantSource.system(),
+                System::nanoTime,
+                new java.security.SecureRandom().nextLong());
+    }
+
+    /** The same, with each scheduler wrapped. */
+    public NodeThreads with(UnaryOperator<Scheduler> wrapper) {
+        return new NodeThreads(
+                wrapper.apply(loop),
+                wrapper.apply(apply),
+                wrapper.apply(signals),
+                wrapper.apply(timers),
+                owned,
+                wallClock,
+                nanoTime,
+                seed);
+    }
+}

@@ -1,0 +1,127 @@
+package io.reactorraft.architecture;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/** The rules on layers, and on what stays internal. {@link HouseRulesTest} holds the code to them. */
+final class Layers {
+    private static final String RUNTIME = "io.reactorraft.internal.";
+
+    /** The packages of the runtime, the lowest first. Each may use those before it. */
+    static final List<String> OF_THE_RUNTIME = List.of(
+            "threads",
+            "loop",
+            "context",
+            "directory",
+            "state",
+            "apply",
+            "log",
+            "read",
+            "snapshot",
+            "proposal",
+            "leadership",
+            "status",
+            "peers",
+            "members",
+            "bootstrap",
+            "node");
+
+    /** The builder makes nodes. BlockHound finds the other class by its released name. */
+    private static final DescribedPredicate<JavaClass> DOORS =
+            JavaClass.Predicates.simpleName("RaftNodeBuilder").or(JavaClass.Predicates.simpleName("BlockHoundRules"));
+
+    /** The test kit has these released classes in the API's package. */
+    private static final DescribedPredicate<JavaClass> OF_THE_TEST_KIT = DescribedPredicate.describe(
+            "are of the test kit",
+            type -> type.getName().matches("io\\.reactorraft\\.(VirtualNode|StateMachineTrial|LoggedMembers)(\\$.*)?"));
+
+    static final ArchRule NOTHING_POINTS_UPWARDS = noClasses()
+            .that()
+            .resideInAPackage(RUNTIME + ".")
+            .should(use("a higher layer", (from, to) -> layer(to) > layer(from)))
+            .because("a file's place says what it may touch");
+
+    static final ArchRule THE_API_HAS_ONE_DOOR = noClasses()
+            .that(resideInAPackage("io.reactorraft").and(DescribedPredicate.not(DOORS.or(OF_THE_TEST_KIT))))
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(RUNTIME + ".")
+            .because("the API's package holds the API alone");
+
+    static final ArchRule PACKAGES_HAVE_NO_CYCLE = slices().matching("io.(**)")
+            .should()
+            .beFreeOfCycles()
+            .ignoreDependency(OF_THE_TEST_KIT, DescribedPredicate.alwaysTrue())
+            .ignoreDependency(resideInAPackage("io.reactorraft"), resideInAPackage(RUNTIME + "."));
+
+    static final ArchRule NO_SIGNATURE_SHOWS_AN_INTERNAL_TYPE = noClasses()
+            .that()
+            .resideOutsideOfPackage("..internal..")
+            .should(showAnInternalType())
+            .because("internal types may change with any release");
+
+    private Layers() {}
+
+    /** The place of a class among the layers; -1 if it is not of the runtime. */
+    private static int layer(JavaClass type) {
+        String name = type.getPackageName();
+        return name.startsWith(RUNTIME) ? OF_THE_RUNTIME.indexOf(name.substring(RUNTIME.length())) : -1;
+    }
+
+    private static ArchCondition<JavaClass> use(String what, BiPredicate<JavaClass, JavaClass> matches) {
+        return new ArchCondition<>("use " + what) {
+            @Override
+            public void check(JavaClass type, ConditionEvents events) {
+                type.getDirectDependenciesFromSelf().stream()
+                        .filter(each -> matches.test(type, each.getTargetClass().getBaseComponentType()))
+                        .forEach(each -> events.add(SimpleConditionEvent.satisfied(each, each.getDescription())));
+            }
+        };
+    }
+
+    private static ArchCondition<JavaClass> showAnInternalType() {
+        return new ArchCondition<>("show an internal type in a public signature") {
+            @Override
+            public void check(JavaClass type, ConditionEvents events) {
+                if (isPublic(type)) {
+                    signatures(type)
+                            .filter(each -> each.getName().matches("io\\.reactorraft\\.(.*\\.)?internal\\..*"))
+                            .forEach(each -> events.add(
+                                    SimpleConditionEvent.satisfied(type, type.getName() + " shows " + each.getName())));
+                }
+            }
+        };
+    }
+
+    private static boolean isPublic(JavaClass type) {
+        return type.getModifiers().contains(JavaModifier.PUBLIC)
+                && type.getEnclosingClass().map(Layers::isPublic).orElse(true);
+    }
+
+    private static Stream<JavaClass> signatures(JavaClass type) {
+        return Stream.concat(
+                Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream())
+                        .flatMap(each -> each.getAllInvolvedRawTypes().stream()),
+                type.getMembers().stream()
+                        .filter(Layers::isShown)
+                        .flatMap(each -> each.getAllInvolvedRawTypes().stream()));
+    }
+
+    private static boolean isShown(JavaMember member) {
+        return member.getModifiers().contains(JavaModifier.PUBLIC)
+                || member.getModifiers().contains(JavaModifier.PROTECTED);
+    }
+}

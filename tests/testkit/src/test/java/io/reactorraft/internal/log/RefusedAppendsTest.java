@@ -1,0 +1,35 @@
+package io.reactorraft.internal.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.MemoryLog;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.HardState;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import reactor.core.scheduler.Schedulers;
+
+class RefusedAppendsTest {
+
+    @Test
+    void eachPartCommitsWhatItHolds() {
+        ByteString large = ByteString.copyFrom(new byte[RefusedAppends.MAX_PIECE_BYTES]);
+        List<Entry> entries = LongStream.rangeClosed(1, 4)
+                .mapToObj(index -> Entry.newBuilder()
+                        .setIndex(index)
+                        .setTerm(1)
+                        .setData(large)
+                        .build())
+                .toList();
+        HardState state = HardState.newBuilder().setTerm(1).setCommit(3).build();
+        RefusedAppends refused = new RefusedAppends("default", new MemoryLog(Schedulers.immediate(), "n1"));
+        refused.add(1, new LogPiece(null, state, entries, List.of()));
+        refused.gather(List.of());
+
+        assertThat(refused.take())
+                .extracting(part -> part.hardState().getCommit())
+                .containsExactly(1L, 2L, 3L, 3L);
+    }
+}
