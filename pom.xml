@@ -37,10 +37,10 @@
     <module>server/coordination</module>
     <module>server/coordination/suites</module>
     <module>server/raft-server</module>
-    <module>server/spring-boot-parent</module>
-    <module>server/spring-boot-autoconfigure</module>
-    <module>server/spring-boot-starter</module>
-    <module>server/spring-boot-starter-test</module>
+    <module>server/spring</module>
+    <module>server/spring/autoconfigure</module>
+    <module>server/spring/starter</module>
+    <module>server/spring/starter-test</module>
     <module>server/examples</module>
     <module>server/examples/hello-leadership</module>
     <module>server/examples/webflux-leadership</module>

@@ -5,7 +5,7 @@
     <groupId>io.reactorraft</groupId>
     <artifactId>reactor-raft-spring-boot-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../spring-boot-parent/pom.xml</relativePath>
+    <relativePath>../spring/pom.xml</relativePath>
   </parent>
   <artifactId>raft-examples</artifactId>
   <packaging>pom</packaging>

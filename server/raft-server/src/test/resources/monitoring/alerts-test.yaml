@@ -1,6 +1,6 @@
 # Run by AlertsTest with promtool: on a cluster where all is wrong every alert fires, and on a healthy one none does.
 rule_files:
-  - ../../../../../monitoring/alerts.yaml
+  - ../../../../monitoring/alerts.yaml
 evaluation_interval: 1m
 tests:
   - interval: 1m

@@ -39,7 +39,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Snapshots in files, {@code DATA_DIR/snapshots}, in the format that {@code reactor-raft/docs/log-format.md} describes.
+ * Snapshots in files, {@code DATA_DIR/snapshots}, in the format that {@code server/docs/internals/log-format.md} describes.
  *
  * <p>Memory: a chunk and at most four buffers for each snapshot that is written, a chunk and its buffers twice for each that
  * is read, whatever their sizes.

@@ -28,7 +28,7 @@ class DocumentedLimitsTest {
     @Test
     void thePageHasTheValuesOfTheCode() {
         Map<String, List<Double>> constants = constants();
-        List<MatchResult> rows = ROW.matcher(Pages.read(Pages.ROOT.resolve("reactor-raft/docs/limits.md")))
+        List<MatchResult> rows = ROW.matcher(Pages.read(Pages.ROOT.resolve("server/docs/internals/limits.md")))
                 .results()
                 .toList();
         assertThat(rows).hasSizeGreaterThan(35);

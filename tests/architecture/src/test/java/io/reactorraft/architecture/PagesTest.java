@@ -98,7 +98,7 @@ class PagesTest {
 
     @Test
     void everyClassOfTheMapExists() {
-        String page = Pages.read(Pages.ROOT.resolve("reactor-raft/docs/architecture.md"));
+        String page = Pages.read(Pages.ROOT.resolve("server/docs/internals/architecture.md"));
         String map =
                 page.substring(page.indexOf("\n## Where things happen\n"), page.indexOf("\n## Life of a proposal\n"));
         Set<String> classes = Pages.files(Pages.ROOT, ".java").stream()
@@ -116,7 +116,7 @@ class PagesTest {
     @Test
     void everyCommandOfATestToolExists() {
         int checked = 0;
-        for (Path page : Pages.files(Pages.ROOT.resolve("reactor-raft/docs"), ".md")) {
+        for (Path page : Pages.files(Pages.ROOT.resolve("server/docs/internals"), ".md")) {
             for (MatchResult command : Pattern.compile("java -jar \\S*/(\\w+\\.jar) (.*)")
                     .matcher(Pages.read(page))
                     .results()
@@ -142,7 +142,7 @@ class PagesTest {
     void theFiguresOfTheMainPageAreThoseOfThePageOnPerformance() {
         String main = Pages.read(Pages.ROOT.resolve("README.md"));
         String figures = main.substring(main.indexOf("\n## How fast\n"), main.indexOf("\n## Pages\n"));
-        String performance = Pages.read(Pages.ROOT.resolve("reactor-raft/docs/performance.md"));
+        String performance = Pages.read(Pages.ROOT.resolve("server/docs/internals/performance.md"));
         List<String> numbers = Pattern.compile("\\d+[.,]\\d+|\\d{3}")
                 .matcher(figures)
                 .results()

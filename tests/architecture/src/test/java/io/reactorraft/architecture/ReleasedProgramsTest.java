@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedProgramsTest {
 
     private static final Path RELEASED = Path.of("../released");
-    private static final String AUTO_CONFIGURATION = "server/spring-boot-autoconfigure";
+    private static final String AUTO_CONFIGURATION = "server/spring/autoconfigure";
 
     private static final JavaClasses PRESENT = new ClassFileImporter()
             .importPaths(Stream.of(
@@ -33,7 +33,7 @@ class ReleasedProgramsTest {
                             "server/micrometer",
                             "server/coordination",
                             AUTO_CONFIGURATION,
-                            "server/spring-boot-starter-test")
+                            "server/spring/starter-test")
                     .map(ReleasedProgramsTest::classes)
                     .toList());
 

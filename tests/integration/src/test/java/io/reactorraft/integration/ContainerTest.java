@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member under the conditions of the container recipe in {@code server/deploy}, without a container. */
+/** A member under the conditions of the container recipe in {@code server/raft-server/deploy}, without a container. */
 class ContainerTest {
 
-    private static final Path RECIPE = Path.of("../../server/deploy/container/Containerfile");
+    private static final Path RECIPE = Path.of("../../server/raft-server/deploy/container/Containerfile");
     private static final Duration SOON = Duration.ofMinutes(2);
 
     /** The first argument is the only folder that can be written, the second one the user; the rest is the command. */

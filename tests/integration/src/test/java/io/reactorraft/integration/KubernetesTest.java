@@ -21,13 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Plays the manifests of {@code server/deploy} without Kubernetes: each pod is a process with the settings, the names and the
+ * Plays the manifests of {@code server/raft-server/deploy} without Kubernetes: each pod is a process with the settings, the names and the
  * certificates that it would have there, at a loopback address of its own.
  */
 @Tag("campaign")
 class KubernetesTest {
 
-    private static final Path DEPLOY = Path.of("../../server/deploy");
+    private static final Path DEPLOY = Path.of("../../server/raft-server/deploy");
     private static final Path PAGE = Path.of("../../server/docs/operating/deployment.md");
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int MOST_PODS = 5;

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The start script of {@code server/deploy}, called through a link. */
+/** The start script of {@code server/raft-server/deploy}, called through a link. */
 class StartScriptTest {
 
-    private static final Path SCRIPT = Path.of("../../server/deploy/raft-server");
+    private static final Path SCRIPT = Path.of("../../server/raft-server/deploy/raft-server");
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final String FROM_ARCHIVE = "io.reactorraft.server.RaftServer source: shared objects file";
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node has the threads that the design's page names, and no others. */
 class ThreadsTest {
-    private static final Path PAGE = Path.of("../../reactor-raft/docs/architecture.md");
+    private static final Path PAGE = Path.of("../../server/docs/internals/architecture.md");
 
     @TempDir
     Path directory;

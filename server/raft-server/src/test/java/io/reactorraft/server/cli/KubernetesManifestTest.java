@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** The parts of the manifests in {@code server/deploy} fit each other, and the server. No cluster is needed for that. */
+/** The parts of the manifests in {@code server/raft-server/deploy} fit each other, and the server. No cluster is needed for that. */
 class KubernetesManifestTest {
 
-    private static final Path DEPLOY = Path.of("../deploy");
+    private static final Path DEPLOY = Path.of("deploy");
 
     private final Map<String, JsonNode> documents = new LinkedHashMap<>();
     private final JsonNode set;

@@ -31,10 +31,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The unit of {@code server/deploy}, and what systemd is told. */
+/** The unit of {@code server/raft-server/deploy}, and what systemd is told. */
 class SystemdTest {
 
-    private static final Path UNIT = Path.of("../deploy/systemd/raft-server.service");
+    private static final Path UNIT = Path.of("deploy/systemd/raft-server.service");
 
     @TempDir
     Path directory;

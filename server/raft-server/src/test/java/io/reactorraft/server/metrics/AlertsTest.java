@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The files of {@code server/monitoring} by themselves. */
+/** The files of {@code server/raft-server/monitoring} by themselves. */
 class AlertsTest {
 
     private static final Path CASES = Path.of("src/test/resources/monitoring/alerts-test.yaml");

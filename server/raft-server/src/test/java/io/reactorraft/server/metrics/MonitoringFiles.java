@@ -14,10 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
 
-/** What is in {@code server/monitoring}. */
+/** What is in {@code server/raft-server/monitoring}. */
 final class MonitoringFiles {
 
-    static final Path FOLDER = Path.of("../monitoring");
+    static final Path FOLDER = Path.of("monitoring");
     static final Path ALERTS = FOLDER.resolve("alerts.yaml");
 
     private MonitoringFiles() {}

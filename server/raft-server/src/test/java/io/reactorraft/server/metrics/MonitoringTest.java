@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The alert rules and the dashboard of {@code server/monitoring}, tried on what a real cluster shows. */
+/** The alert rules and the dashboard of {@code server/raft-server/monitoring}, tried on what a real cluster shows. */
 @Tag("campaign")
 class MonitoringTest {
 
