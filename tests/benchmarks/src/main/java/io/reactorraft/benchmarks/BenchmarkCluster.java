@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -22,20 +21,11 @@ final class BenchmarkCluster implements AutoCloseable {
     private static final int TAIL_LINES = 15;
 
     private final ClusterPlan plan;
-    private final IntFunction<List<String>> commands;
-    private final Pause pause;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private boolean closed;
 
     BenchmarkCluster(ClusterPlan plan) {
-        this(plan, plan::command, Pause.REAL);
-    }
-
-    /** @param commands the command line of each node, by its index */
-    BenchmarkCluster(ClusterPlan plan, IntFunction<List<String>> commands, Pause pause) {
         this.plan = plan;
-        this.commands = commands;
-        this.pause = pause;
     }
 
     /**
@@ -81,7 +71,7 @@ final class BenchmarkCluster implements AutoCloseable {
                         return node;
                     }
                 }
-                pause.pass(BETWEEN_QUESTIONS);
+                Pause.REAL.pass(BETWEEN_QUESTIONS);
             } while (System.nanoTime() < end);
         } catch (BenchmarkException failed) {
             throw withLogs("nobody can be asked who leads", failed);
@@ -121,7 +111,7 @@ final class BenchmarkCluster implements AutoCloseable {
         if (closed) {
             throw new BenchmarkException("the run was ended");
         }
-        NodeProcess node = NodeProcess.start(ClusterPlan.id(index), commands.apply(index), plan.log(index));
+        NodeProcess node = NodeProcess.start(ClusterPlan.id(index), plan.command(index), plan.log(index));
         if (index < nodes.size()) {
             nodes.set(index, node);
         } else {

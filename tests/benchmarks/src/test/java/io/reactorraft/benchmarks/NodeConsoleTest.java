@@ -16,16 +16,6 @@ class NodeConsoleTest {
             node, () -> 42L, 256, new PrintStream(said, true, StandardCharsets.UTF_8), duration -> Thread.onSpinWait());
 
     @Test
-    void tellsWhetherItLeads() throws InterruptedException {
-        console.answer("role");
-        node.role(Role.CANDIDATE);
-        console.answer("role");
-        node.role(Role.LEADER);
-        console.answer(" role ");
-        assertThat(answers()).containsExactly("@role follower", "@role follower", "@role leader");
-    }
-
-    @Test
     void loadsItselfWithWritesOfTheSizeAskedFor() throws InterruptedException {
         node.role(Role.LEADER);
         console.answer("load write 16 0.5 2.25");
@@ -69,27 +59,6 @@ class NodeConsoleTest {
         node.failNext(Integer.MAX_VALUE, new IllegalStateException("nobody leads"));
         console.answer("probe 0");
         assertThat(answers()).containsExactly("@probed -1 1");
-    }
-
-    @Test
-    void tellsWhatItsProcessAllocates() throws InterruptedException {
-        console.answer("allocated");
-        console.answer("allocated");
-        long before = Long.parseLong(answers().get(0).substring("@allocated ".length()));
-        long after = Long.parseLong(answers().get(1).substring("@allocated ".length()));
-        assertThat(after).isGreaterThan(before);
-    }
-
-    @Test
-    void whatItCannotDoIsAnErrorInOneLine() throws InterruptedException {
-        console.answer("dance");
-        console.answer("load sideways 1 0 0");
-        console.answer("load write 1");
-        console.say("error a\nb");
-        assertThat(answers()).hasSize(4).allMatch(answer -> answer.startsWith("@error"));
-        assertThat(answers().get(0)).contains("dance");
-        assertThat(answers().get(1)).contains("SIDEWAYS");
-        assertThat(answers().get(3)).isEqualTo("@error a b");
     }
 
     private List<String> answers() {

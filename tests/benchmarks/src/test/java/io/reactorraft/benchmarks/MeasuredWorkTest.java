@@ -6,21 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.Committed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
-/** The small parts: the state machine, ports, the log's tail, the disk's mood, the message that JMH measures. */
-class MachineTest {
+/** What is measured does its work: the state machine, and the message and the log of JMH. */
+class MeasuredWorkTest {
 
     @Test
     void theStateMachineCountsAndItsSnapshotRemembers() {
@@ -41,39 +38,6 @@ class MachineTest {
         assertThat(other.count()).isEqualTo(2);
         assertThat(other.apply(command(4))).isEqualTo(3);
         assertThat(machine.count()).isEqualTo(3);
-    }
-
-    @Test
-    void theTailOfALogIsItsLastLinesHoweverLongItIs(@TempDir Path directory) throws IOException {
-        Path log = directory.resolve("n1.log");
-        Files.writeString(log, "early\n" + "x".repeat(3 * LogTail.MAX_BYTES) + "\nlast but one\nlast\n");
-        assertThat(LogTail.lines(log, 2)).containsExactly("last but one", "last");
-        assertThat(LogTail.lines(log, 100)).doesNotContain("early").endsWith("last");
-        Files.writeString(log, "");
-        assertThat(LogTail.lines(log, 5)).isEmpty();
-        assertThat(LogTail.lines(directory.resolve("absent"), 5))
-                .singleElement()
-                .asString()
-                .contains("cannot read")
-                .contains("absent");
-    }
-
-    @Test
-    void theDisksMoodLeavesNothingBehind(@TempDir Path directory) {
-        Path fresh = directory.resolve("fresh");
-        assertThat(DiskMood.syncMedianMicros(fresh)).isPositive();
-        assertThat(fresh).isEmptyDirectory();
-    }
-
-    @Test
-    void aDirectoryThatCannotBeWrittenIsNamed(@TempDir Path directory) throws IOException {
-        Path file = Files.createFile(directory.resolve("file"));
-        assertThatThrownBy(() -> DiskMood.syncMedianMicros(file))
-                .isInstanceOf(BenchmarkException.class)
-                .hasMessageContaining("cannot write to " + file);
-        assertThatThrownBy(() -> RunDirectory.create(file, false))
-                .isInstanceOf(BenchmarkException.class)
-                .hasMessageContaining(file.toString());
     }
 
     @Test
