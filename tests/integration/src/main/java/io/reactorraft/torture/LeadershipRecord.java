@@ -25,8 +25,7 @@ final class LeadershipRecord implements AutoCloseable {
     private static final Pattern CHANGE = Pattern.compile("\"term\":(\\d+),\"role\":\"(\\w+)\"");
     private static final long REDIAL_MILLIS = 200;
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http = Http.client();
     private final Finding finding;
     private final List<Thread> threads = new ArrayList<>();
     private final TreeMap<Long, String> leaders = new TreeMap<>();

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks for changes of the members over HTTP, and who they are. Thread-safe. */
 final class MemberClient {
-    private static final Duration CONNECT = Duration.ofSeconds(1);
-
     /** A node answers within ten seconds, and stands still for five at most; the rest is for a machine that is busy. */
     private static final Duration ANSWERED = Duration.ofSeconds(60);
 
@@ -39,10 +37,7 @@ final class MemberClient {
             504, Set.of("outcome-unknown", "timeout"),
             507, Set.of("disk-full"));
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT)
-            .build();
+    private final HttpClient http = Http.client();
 
     /** What is asked. */
     record Question(String method, String path, String body) {}

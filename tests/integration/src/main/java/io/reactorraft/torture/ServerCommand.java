@@ -1,5 +1,7 @@
 package io.reactorraft.torture;
 
+import io.reactorraft.launcher.Java;
+import io.reactorraft.launcher.Serve;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,12 +57,11 @@ record ServerCommand(Path jar, @Nullable Path patch) {
         Path where = jar.toAbsolutePath();
         command.addAll(List.of(
                 HEAP, "-cp", patch == null ? where.toString() : patch.toAbsolutePath() + File.pathSeparator + where));
-        command.addAll(List.of("io.reactorraft.server.RaftServer", "serve", "--id", id));
-        command.addAll(List.of("--data-dir", data.toString(), "--cluster-id", "torture", "--insecure"));
-        command.addAll(List.of("--peer-listen", peer(wires, id)));
-        command.addAll(List.of("--http-listen", wires.host(id) + ":" + HTTP_PORT));
-        command.addAll(List.of("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES)));
-        command.addAll(how);
-        return command;
+        command.add("io.reactorraft.server.RaftServer");
+        List<String> flags =
+                new ArrayList<>(List.of("--insecure", "--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES)));
+        flags.addAll(how);
+        return new Serve("torture", id, data, peer(wires, id), wires.host(id) + ":" + HTTP_PORT)
+                .command(command, flags);
     }
 }

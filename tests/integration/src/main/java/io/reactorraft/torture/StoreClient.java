@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The store over HTTP: each call is answered, did certainly nothing, or may have done something. Thread-safe. */
 final class StoreClient {
-    private static final Duration CONNECT = Duration.ofSeconds(1);
-
     /** The server answers everything within ten. */
     static final Duration PATIENCE = Duration.ofSeconds(13);
 
@@ -28,10 +26,7 @@ final class StoreClient {
     private static final String ENTRIES = "\"entries\":[";
 
     private final Acknowledged acknowledged;
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT)
-            .build();
+    private final HttpClient http = Http.client();
 
     /** Is told of each write that was answered as done. */
     @FunctionalInterface

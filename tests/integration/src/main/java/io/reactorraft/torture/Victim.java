@@ -1,5 +1,6 @@
 package io.reactorraft.torture;
 
+import io.reactorraft.launcher.Java;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,17 +55,9 @@ final class Victim implements AutoCloseable {
             List<String> more,
             Map<String, String> environment,
             Listener listener) {
-        List<String> command = Java.withLog();
-        command.add("-Xmx128m");
-        command.addAll(List.of(
-                "-cp",
-                Java.classPath(),
-                TortureMain.class.getName(),
-                "drive",
-                "--directory",
-                directory.toAbsolutePath().toString(),
-                "--seed",
-                Long.toString(seed)));
+        List<String> command = Java.running(TortureMain.class, "-Xmx128m");
+        command.addAll(
+                List.of("drive", "--directory", directory.toAbsolutePath().toString(), "--seed", Long.toString(seed)));
         command.addAll(more);
         try {
             Files.createDirectories(words);

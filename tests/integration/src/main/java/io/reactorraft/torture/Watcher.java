@@ -25,8 +25,6 @@ import java.util.function.Supplier;
  * elsewhere behind the last revision that it was told of, and where that is forgotten it reads all entries and begins again.
  */
 final class Watcher implements Runnable {
-    private static final Duration CONNECT = Duration.ofSeconds(1);
-
     /** A stream says something every fifteen seconds, and is open at once; a node stands still for five of them. */
     private static final Duration OPENED = Duration.ofSeconds(60);
 
@@ -40,10 +38,7 @@ final class Watcher implements Runnable {
     private final Finding finding;
     private final ScheduledExecutorService timer;
     private final List<Forgotten> forgotten = new ArrayList<>();
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT)
-            .build();
+    private final HttpClient http = Http.client();
     private volatile boolean over;
     private final AtomicInteger streams = new AtomicInteger();
 

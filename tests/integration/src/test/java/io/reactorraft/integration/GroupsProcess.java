@@ -1,5 +1,6 @@
 package io.reactorraft.integration;
 
+import io.reactorraft.launcher.Java;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -7,7 +8,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -25,20 +25,12 @@ final class GroupsProcess implements AutoCloseable {
      * @param told gets each line that the process writes
      */
     GroupsProcess(Path errors, List<String> arguments, Consumer<String> told) {
-        List<String> command = new ArrayList<>(List.of(
-                ServerProcess.java(),
+        List<String> command = Java.running(
+                GroupsMember.class,
                 "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
                 "-Dchronicle.analytics.disable=true",
                 "-Dchronicle.announcer.disable=true",
-                "-Dchronicle.disk.monitor.disable=true",
-                "-cp",
-                System.getProperty("java.class.path"),
-                GroupsMember.class.getName()));
+                "-Dchronicle.disk.monitor.disable=true");
         command.addAll(arguments);
         try {
             process = new ProcessBuilder(command)

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.reactorraft.launcher.Serve;
+import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -15,26 +17,29 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
-/** The members n1, n2, … of one cluster on loopback, each run by the server build that its start names. */
+/** The members n1, n2, … of one cluster on loopback, each run by the server build that its start names, and the client that asks them. */
 final class MemberProcesses implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Longer than the request timeout of a server, so that only a request that hangs runs into it. */
-    private static final Duration HANGS = Duration.ofMinutes(1);
+    private static final Duration HANGS = Duration.ofMinutes(2);
 
     private final Path directory;
     private final String clusterId;
-    private final List<Integer> peerPorts;
-    private final List<Integer> httpPorts;
+    private final List<String> founders = new ArrayList<>();
+    private final Map<String, Serve> places = new ConcurrentHashMap<>();
+    private final Map<String, String> seeds = new HashMap<>();
     private final Map<String, ServerProcess> processes = new LinkedHashMap<>();
     private volatile Client client =
             new Client("http", HttpClient.newBuilder().connectTimeout(HANGS).build(), List.of());
@@ -49,23 +54,40 @@ final class MemberProcesses implements AutoCloseable {
     MemberProcesses(Path directory, String clusterId, List<Integer> peerPorts, List<Integer> httpPorts) {
         this.directory = directory;
         this.clusterId = clusterId;
-        this.peerPorts = peerPorts;
-        this.httpPorts = httpPorts;
+        for (int i = 0; i < peerPorts.size(); i++) {
+            founders.add("n" + (i + 1));
+            place(founders.get(i), peerPorts.get(i), httpPorts.get(i));
+        }
     }
 
+    private void place(String id, int peerPort, int httpPort) {
+        places.put(id, new Serve(clusterId, id, dataDir(id), "127.0.0.1:" + peerPort, "127.0.0.1:" + httpPort));
+    }
+
+    private Serve placeOf(String id) {
+        return Objects.requireNonNull(places.get(id), id);
+    }
+
+    /** The members that found the cluster. */
     List<String> ids() {
-        List<String> ids = new ArrayList<>();
-        for (int i = 1; i <= peerPorts.size(); i++) {
-            ids.add("n" + i);
-        }
-        return ids;
+        return List.copyOf(founders);
+    }
+
+    /** Gives a further member its ports. Each start of that member asks {@code seed} to be let in. */
+    void addJoining(String id, String seed) {
+        List<Integer> ports = FreePorts.find(2);
+        place(id, ports.get(0), ports.get(1));
+        seeds.put(id, seed);
+    }
+
+    /** Where its peers reach the member. */
+    String peerAddress(String id) {
+        return placeOf(id).peerAddress();
     }
 
     /** The value of {@code --initial-cluster}. */
     String initialCluster() {
-        return ids().stream()
-                .map(id -> id + "=127.0.0.1:" + peerPorts.get(ids().indexOf(id)))
-                .collect(Collectors.joining(","));
+        return founders.stream().map(id -> id + "=" + peerAddress(id)).collect(Collectors.joining(","));
     }
 
     /** Runs {@code server} on the member's directory, with the same flags whatever build it is. */
@@ -75,14 +97,12 @@ final class MemberProcesses implements AutoCloseable {
 
     /** The same with further flags. */
     void start(String id, List<String> server, List<String> flags) {
-        int i = ids().indexOf(id);
-        List<String> command = new ArrayList<>(server);
-        command.addAll(List.of("serve", "--id", id, "--data-dir", dataDir(id).toString()));
-        command.addAll(List.of("--cluster-id", clusterId, "--initial-cluster", initialCluster()));
-        command.addAll(List.of("--peer-listen", "127.0.0.1:" + peerPorts.get(i)));
-        command.addAll(List.of("--http-listen", "127.0.0.1:" + httpPorts.get(i)));
-        command.addAll(flags);
-        processes.put(id, ServerProcess.run(directory.resolve("logs"), id, command));
+        String seed = seeds.get(id);
+        List<String> all = new ArrayList<>(
+                seed == null ? List.of("--initial-cluster", initialCluster()) : List.of("--join", peerAddress(seed)));
+        all.addAll(flags);
+        processes.put(
+                id, ServerProcess.run(directory.resolve("logs"), id, placeOf(id).command(server, all)));
     }
 
     /** From now on requests are made over TLS, with this token. */
@@ -193,7 +213,7 @@ final class MemberProcesses implements AutoCloseable {
     }
 
     private URI uri(String scheme, String id, String path) {
-        return URI.create(scheme + "://127.0.0.1:" + httpPorts.get(ids().indexOf(id)) + path);
+        return URI.create(scheme + "://" + placeOf(id).httpAddress() + path);
     }
 
     HttpClient http() {
@@ -209,7 +229,11 @@ final class MemberProcesses implements AutoCloseable {
     }
 
     void await(String what, BooleanSupplier reached) {
-        TooSlow.await(what, ServerCluster.SOON, processes.values(), reached);
+        await(what, ServerCluster.SOON, reached);
+    }
+
+    void await(String what, Duration patience, BooleanSupplier reached) {
+        TooSlow.await(what, patience, processes.values(), reached);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.reactorraft.integration;
 
+import io.reactorraft.launcher.Serve;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,22 +62,11 @@ final class QuickStart {
                 "-XX:ArchiveClassesAtExit=" + archive,
                 "-XX:ErrorFile=" + folder.resolve("crash.log"), // JDK 17 crashes here at times
                 "-jar",
-                ServerProcess.JAR.toAbsolutePath().toString(),
-                "serve",
-                "--id",
-                "n1",
-                "--data-dir",
-                folder.resolve("data").toString(),
-                "--cluster-id",
-                "quick-start",
-                "--peer-listen",
-                "127.0.0.1:" + ports.get(0),
-                "--http-listen",
-                "127.0.0.1:" + ports.get(1),
-                "--initial-cluster",
-                "n1=127.0.0.1:" + ports.get(0)));
+                ServerProcess.JAR.toAbsolutePath().toString()));
+        String peer = "127.0.0.1:" + ports.get(0);
+        Serve serve = new Serve("quick-start", "n1", folder.resolve("data"), peer, "127.0.0.1:" + ports.get(1));
         Path said = folder.resolve("said");
-        Process process = new ProcessBuilder(command)
+        Process process = new ProcessBuilder(serve.command(command, List.of("--initial-cluster", "n1=" + peer)))
                 .redirectErrorStream(true)
                 .redirectOutput(said.toFile())
                 .start();

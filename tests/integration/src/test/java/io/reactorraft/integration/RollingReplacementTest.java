@@ -23,9 +23,10 @@ class RollingReplacementTest {
     Path directory;
 
     @Test
-    void allThreeAreReplacedOneAfterAnother() {
+    void allThreeAreReplacedOneAfterAnother() throws InterruptedException {
         try (ServerCluster cluster = ServerCluster.start(directory);
-                ConstantLoad load = new ConstantLoad(cluster, List.of("n1", "n2", "n3"))) {
+                WritesOnce load = new WritesOnce(cluster.members());
+                WatchesOnce watch = new WatchesOnce(cluster.members(), load)) {
             load.awaitMore(50);
             for (int i = 1; i <= 3; i++) {
                 String old = "n" + i;
@@ -49,16 +50,17 @@ class RollingReplacementTest {
                 load.awaitMore(50);
             }
             load.stop();
-            load.assertNothingIsLost("n4");
-            load.assertNothingIsLost("n6");
-            load.assertWatchedOnce();
+            load.assertAllOn("n4");
+            load.assertAllOn("n6");
+            watch.assertAllSeenOnce();
         }
     }
 
     @Test
-    void threeBecomeFiveAndThreeAgainByATarget() {
+    void threeBecomeFiveAndThreeAgainByATarget() throws InterruptedException {
         try (ServerCluster cluster = ServerCluster.start(directory);
-                ConstantLoad load = new ConstantLoad(cluster, List.of("n1", "n2", "n3"))) {
+                WritesOnce load = new WritesOnce(cluster.members());
+                WatchesOnce watch = new WatchesOnce(cluster.members(), load)) {
             load.awaitMore(50);
             cluster.startJoining("n4", "n1");
             cluster.startJoining("n5", "n2");
@@ -78,8 +80,8 @@ class RollingReplacementTest {
             awaitVoters(cluster, "n4", List.of("n1", "n4", "n5"));
             load.awaitMore(50);
             load.stop();
-            load.assertNothingIsLost("n5");
-            load.assertWatchedOnce();
+            load.assertAllOn("n5");
+            watch.assertAllSeenOnce();
         }
     }
 

@@ -9,20 +9,16 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
@@ -30,13 +26,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Three (or more) {@code serve} processes on loopback, and a client for each. */
+/** Three (or more) {@link MemberProcesses} of this build, with the requests and commands that people give them. */
 final class ServerCluster implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-
-    /** A server answers within its request timeout of 10 s, unless it is stopped; whoever does not answer in this hangs. */
-    private static final Duration HANGS = Duration.ofMinutes(2);
 
     /** What goes on through elections has this long, however busy the machine is. */
     static final Duration SOON = Duration.ofMinutes(2);
@@ -44,21 +37,13 @@ final class ServerCluster implements AutoCloseable {
     private static final int AT_A_TIME = 16;
 
     private final Path directory;
-    private final Map<String, Integer> peerPorts = new LinkedHashMap<>();
-    private final Map<String, Integer> httpPorts = new LinkedHashMap<>();
-    private final Map<String, ServerProcess> processes = new LinkedHashMap<>();
-    private final Map<String, Integer> joinedPorts = new LinkedHashMap<>();
-    private final Map<String, List<String>> joined = new LinkedHashMap<>();
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(HANGS).build();
+    private final MemberProcesses members;
 
     private ServerCluster(Path directory, int nodes) {
         this.directory = directory;
         List<Integer> ports = FreePorts.find(2 * nodes);
-        for (int i = 0; i < nodes; i++) {
-            peerPorts.put("n" + (i + 1), ports.get(2 * i));
-            httpPorts.put("n" + (i + 1), ports.get(2 * i + 1));
-        }
+        this.members =
+                new MemberProcesses(directory, "integration", ports.subList(0, nodes), ports.subList(nodes, 2 * nodes));
     }
 
     /** A started cluster with a leader. */
@@ -75,79 +60,40 @@ final class ServerCluster implements AutoCloseable {
         }
     }
 
+    MemberProcesses members() {
+        return members;
+    }
+
     List<String> ids() {
-        return List.copyOf(peerPorts.keySet());
+        return members.ids();
     }
 
     ServerProcess node(String id) {
-        return Objects.requireNonNull(processes.get(id));
+        return members.process(id);
     }
 
     Path dataDir(String id) {
-        return directory.resolve(id);
-    }
-
-    /** The arguments that {@code serve} gets for this node. */
-    List<String> arguments(String id) {
-        String members = peerPorts.entrySet().stream()
-                .map(each -> each.getKey() + "=127.0.0.1:" + each.getValue())
-                .collect(Collectors.joining(","));
-        return List.of(
-                "serve",
-                "--id",
-                id,
-                "--data-dir",
-                dataDir(id).toString(),
-                "--cluster-id",
-                "integration",
-                "--peer-listen",
-                "127.0.0.1:" + peerPorts.get(id),
-                "--http-listen",
-                "127.0.0.1:" + httpPorts.get(id),
-                "--initial-cluster",
-                members);
+        return members.dataDir(id);
     }
 
     void startNode(String id) {
-        processes.put(id, ServerProcess.start(directory.resolve("logs"), id, arguments(id)));
+        members.start(id, ServerProcess.server());
     }
 
     /** A member that is none of those that started the cluster, with an empty directory; it asks {@code seed}. */
     void startJoining(String id, String seed) {
-        List<Integer> ports = FreePorts.find(2);
-        httpPorts.put(id, ports.get(1));
-        joinedPorts.put(id, ports.get(0));
-        joined.put(
-                id,
-                List.of(
-                        "serve",
-                        "--id",
-                        id,
-                        "--data-dir",
-                        dataDir(id).toString(),
-                        "--cluster-id",
-                        "integration",
-                        "--peer-listen",
-                        "127.0.0.1:" + ports.get(0),
-                        "--http-listen",
-                        "127.0.0.1:" + ports.get(1),
-                        "--join",
-                        peerAddress(seed)));
-        restart(id);
+        members.addJoining(id, seed);
+        startNode(id);
     }
 
     /** Where its peers reach it. */
     String peerAddress(String id) {
-        Integer first = peerPorts.get(id);
-        return "127.0.0.1:" + (first == null ? joinedPorts.get(id) : first);
+        return members.peerAddress(id);
     }
 
     /** Starts it again as it was started first. */
     void restart(String id) {
-        List<String> arguments = joined.getOrDefault(id, List.of());
-        processes.put(
-                id,
-                ServerProcess.start(directory.resolve("logs"), id, arguments.isEmpty() ? arguments(id) : arguments));
+        startNode(id);
     }
 
     /** Has a member that is stopped go on alone. The first try, with a wrong index, tells the right one. */
@@ -166,9 +112,7 @@ final class ServerCluster implements AutoCloseable {
     }
 
     private void startForced(String id, long lastIndex) {
-        List<String> arguments = new ArrayList<>(arguments(id));
-        arguments.addAll(List.of("--force-new-cluster", id + "@" + lastIndex));
-        processes.put(id, ServerProcess.start(directory.resolve("logs"), id, arguments));
+        members.start(id, ServerProcess.server(), List.of("--force-new-cluster", id + "@" + lastIndex));
     }
 
     /** What {@code status --check} has against the cluster, asked of this member. */
@@ -229,15 +173,11 @@ final class ServerCluster implements AutoCloseable {
     }
 
     Answer put(String id, String key, String value, String... headers) throws IOException {
-        return send(
-                id,
-                request(id, "/v1/kv/" + encoded(key), headers)
-                        .PUT(HttpRequest.BodyPublishers.ofString(value))
-                        .build());
+        return answer(members.send(id, "PUT", "/v1/kv/" + encoded(key), value, headers));
     }
 
     Answer get(String id, String path, String... headers) throws IOException {
-        return send(id, request(id, path, headers).GET().build());
+        return answer(members.send(id, "GET", path, "", headers));
     }
 
     Answer read(String id, String key) throws IOException {
@@ -330,26 +270,16 @@ final class ServerCluster implements AutoCloseable {
     }
 
     URI uri(String id, String path) {
-        return URI.create("http://127.0.0.1:" + httpPorts.get(id) + path);
+        return members.uri(id, path);
     }
 
     HttpClient http() {
-        return http;
+        return members.http();
     }
 
-    private HttpRequest.Builder request(String id, String path, String... headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri(id, path)).timeout(HANGS);
-        return headers.length == 0 ? request : request.headers(headers);
-    }
-
-    private Answer send(String id, HttpRequest request) throws IOException {
-        try {
-            HttpResponse<String> response = http.send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
-            return new Answer(
-                    response.statusCode(), response.body(), response.headers().map());
-        } catch (InterruptedException interrupted) {
-            throw new AssertionError(id, interrupted);
-        }
+    private static Answer answer(HttpResponse<String> response) {
+        return new Answer(
+                response.statusCode(), response.body(), response.headers().map());
     }
 
     static String encoded(String key) {
@@ -358,7 +288,7 @@ final class ServerCluster implements AutoCloseable {
 
     /** Looks again until it is so. */
     void await(String what, Duration patience, BooleanSupplier reached) {
-        TooSlow.await(what, patience, processes.values(), reached);
+        members.await(what, patience, reached);
     }
 
     static List<String> keys(String prefix, int count) {
@@ -367,6 +297,6 @@ final class ServerCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.values().forEach(ServerProcess::close);
+        members.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.integration;
 
+import io.reactorraft.launcher.Java;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -43,10 +44,16 @@ final class ServerProcess implements AutoCloseable {
 
     /** Starts the jar; output goes to files under {@code logs}, so that no pipe can fill up. */
     static ServerProcess start(Path logs, String name, List<String> arguments) {
-        List<String> command = new ArrayList<>(CAN_HEAR_CTRL_C ? HEARS_CTRL_C : List.of());
-        command.addAll(QuickStart.jar());
+        List<String> command = server();
         command.addAll(arguments);
         return run(logs, name, command);
+    }
+
+    /** The command that runs the jar, to which arguments are added. */
+    static List<String> server() {
+        List<String> command = new ArrayList<>(CAN_HEAR_CTRL_C ? HEARS_CTRL_C : List.of());
+        command.addAll(QuickStart.jar());
+        return command;
     }
 
     /** Starts any command. */
@@ -90,7 +97,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     static String java() {
-        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return Java.program();
     }
 
     /** Waits until a line of standard output fits, and returns it. */

@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.launcher.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,25 +112,9 @@ class StoppedLeaseTest {
                 .collect(Collectors.joining(","));
         for (int i = 1; i <= 3; i++) {
             String id = "n" + i;
-            members.put(
-                    id,
-                    ServerProcess.run(
-                            directory.resolve("logs"),
-                            id,
-                            List.of(
-                                    ServerProcess.java(),
-                                    "-Xmx128m",
-                                    "-XX:+UseSerialGC",
-                                    "-XX:TieredStopAtLevel=1",
-                                    "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-                                    "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                                    "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
-                                    "-cp",
-                                    System.getProperty("java.class.path"),
-                                    LeaseMember.class.getName(),
-                                    id,
-                                    directory.resolve(id).toString(),
-                                    list)));
+            List<String> command = Java.running(LeaseMember.class, "-Xmx128m");
+            command.addAll(List.of(id, directory.resolve(id).toString(), list));
+            members.put(id, ServerProcess.run(directory.resolve("logs"), id, command));
         }
     }
 

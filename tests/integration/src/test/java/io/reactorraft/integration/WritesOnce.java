@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,16 +30,33 @@ final class WritesOnce implements AutoCloseable {
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<String> faults = new ConcurrentLinkedQueue<>();
     private final List<Thread> threads;
+    private volatile List<String> endpoints;
     private volatile boolean running = true;
     private volatile String newest = "";
 
     WritesOnce(MemberProcesses members) {
         this.members = members;
+        this.endpoints = members.ids();
         this.threads = Stream.<Runnable>of(() -> write("a"), () -> write("b"), this::read)
                 .map(Thread::new)
                 .toList();
         threads.forEach(thread -> thread.setDaemon(true));
         threads.forEach(Thread::start);
+    }
+
+    /** The members that are asked: at first, the founders. */
+    List<String> endpoints() {
+        return endpoints;
+    }
+
+    /** From now on only these members are asked. */
+    void asks(List<String> ids) {
+        endpoints = List.copyOf(ids);
+    }
+
+    /** The highest revision that was acknowledged. */
+    long lastRevision() {
+        return Collections.max(acknowledged.values());
     }
 
     /** Waits for further acknowledged writes. */
@@ -94,8 +112,8 @@ final class WritesOnce implements AutoCloseable {
     }
 
     private boolean writeUntilAcknowledged(String key, String once) {
-        List<String> ids = members.ids();
         for (int attempt = key.hashCode() & 7; ; attempt++) {
+            List<String> ids = endpoints;
             try {
                 HttpResponse<String> response = members.send(
                         ids.get(attempt % ids.size()), "PUT", "/v1/kv/" + key, key, "Idempotency-Key", once);
@@ -123,7 +141,8 @@ final class WritesOnce implements AutoCloseable {
         Random random = new Random(1);
         while (running) {
             String key = newest;
-            String id = members.ids().get(random.nextInt(members.ids().size()));
+            List<String> ids = endpoints;
+            String id = ids.get(random.nextInt(ids.size()));
             try {
                 HttpResponse<String> response = members.send(id, "GET", "/v1/kv/" + key, "");
                 boolean stale = response.statusCode() == 404

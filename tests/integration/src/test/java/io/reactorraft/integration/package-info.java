@@ -1,4 +1,20 @@
-/** Real processes, real files, real sockets: what a user of the server and of the library would see. */
+/**
+ * Real processes, real files, real sockets: what a user of the server and of the library would see. The fixtures, by subject:
+ *
+ * <pre>
+ *   one process           ServerProcess, QuickStart, NewerJava
+ *   a cluster of servers  MemberProcesses starts and asks members of any build; ServerCluster is three of this build
+ *   clients               WritesOnce, WatchesOnce, LockClient
+ *   released versions     Released, MemberState, ZippedFolder
+ *   nodes in this JVM     Trio, RealNodes, Sum, CutLog, Leftovers
+ *   embedding programs    GroupsProcess, GroupsMember, GroupsReport, LeaseMember
+ *   deployments           FakeKubernetes, Namespaces
+ *   all tests             TooSlow, FirstFailureStands, Folders
+ * </pre>
+ *
+ * <p>A test is named after the promise that it checks. Tests with releases begin with {@code Released}, {@code Mixed}, {@code
+ * Upgrade} or {@code TlsTransition}. Tests that follow a page of the manual end with {@code PageTest}.
+ */
 @NullMarked
 package io.reactorraft.integration;
 

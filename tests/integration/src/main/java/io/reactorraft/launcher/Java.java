@@ -1,4 +1,4 @@
-package io.reactorraft.torture;
+package io.reactorraft.launcher;
 
 import java.io.File;
 import java.nio.file.Path;
@@ -8,22 +8,31 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** How Java is started with what the log needs of it. */
-final class Java {
+public final class Java {
     private Java() {}
 
-    static String program() {
+    /** The {@code java} of this JVM. */
+    public static String program() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
     /** Our own class path, seen from anywhere. */
-    static String classPath() {
+    public static String classPath() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(each -> Path.of(each).toAbsolutePath().toString())
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
+    /** The command that runs a class of our own class path. The caller adds the arguments. */
+    public static List<String> running(Class<?> main, String... flags) {
+        List<String> command = withLog();
+        command.addAll(List.of(flags));
+        command.addAll(List.of("-cp", classPath(), main.getName()));
+        return command;
+    }
+
     /** The program and the flags that open the JDK to the log. */
-    static List<String> withLog() {
+    public static List<String> withLog() {
         List<String> command = new ArrayList<>(List.of(
                 program(),
                 "-XX:+UseSerialGC",
@@ -38,7 +47,10 @@ final class Java {
                 "--add-exports",
                 "java.base/jdk.internal.ref=ALL-UNNAMED"));
         if (Runtime.version().feature() >= 22) {
-            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+            command.add("--enable-native-access=ALL-UNNAMED");
+        }
+        if (Runtime.version().feature() >= 23) {
+            command.add("--sun-misc-unsafe-memory-access=allow");
         }
         return command;
     }
