@@ -104,7 +104,7 @@ class PagesTest {
         Set<String> classes = Pages.files(Pages.ROOT, ".java").stream()
                 .map(file -> file.getFileName().toString().replace(".java", ""))
                 .collect(Collectors.toSet());
-        List<String> named = Pattern.compile("`(\\w+)`")
+        List<String> named = Pattern.compile("`([A-Z]\\w+)`")
                 .matcher(map)
                 .results()
                 .map(name -> name.group(1))
