@@ -119,6 +119,21 @@ class LockCommandTest {
         }
     }
 
+    /** {@code setsid} makes {@code lock} the leader of a group that has no other processes than its own. */
+    @Test
+    void aSigkillForTheWholeProcessGroupEndsAProcessThatHasLeftTheGroup() throws IOException {
+        String job = "setsid " + WORKER + "apart & " + WORKER + "fuse; kill -s KILL -- -$PPID";
+        List<String> command = lock("group", "sh", "-c", job);
+        command.add(0, "setsid");
+        try (ServerProcess ran = run(command)) {
+            ProcessHandle apart = worker("apart");
+            worker("fuse");
+            Files.delete(directory.resolve("fuse"));
+            assertThat(ran.awaitExit(SOON)).as(ran.everything()).isEqualTo(137);
+            await(() -> !works(apart));
+        }
+    }
+
     @Test
     void asProcessOneItWaitsForOrphans() {
         List<String> command = new ArrayList<>(List.of("unshare", "--pid", "--kill-child", "--mount-proc"));
@@ -142,6 +157,7 @@ class LockCommandTest {
                 until [ -s away ]; do sleep 0.05; done
                 touch listening
                 while kill -0 "$(cat away)" 2> /dev/null; do sleep 0.05; done
+                exit 0 # Ctrl-C may have ended the last sleep
                 """.formatted(WORKER));
         String keys = "echo yes; until [ -e listening ]; do sleep 0.05; done; printf '\\003'";
         String command = quoted(List.of("exec " + quoted(lock("terminal", "sh", "asks.sh"))));
@@ -275,10 +291,10 @@ class LockCommandTest {
             paused.signal("STOP");
             Files.delete(directory.resolve("paused"));
             String leader = cluster.awaitLeader(SOON);
-            cluster.node(leader).kill();
             ProcessHandle left = worker("killed");
-            killed.kill();
             long begun = System.nanoTime();
+            cluster.node(leader).kill();
+            killed.kill();
             assertThat(next.awaitExit(SOON)).as(next.everything()).isZero();
             assertThat(next.outLines()).containsExactly("mine");
             await(() -> !works(left));

@@ -26,8 +26,9 @@ public final class Job implements AutoCloseable {
     private final JobProcesses processes;
     private final Sentinel sentinel;
     private final Process command;
+    private boolean ended;
 
-    private Job(Kernel kernel, JobProcesses processes, Sentinel sentinel, Process command) {
+    Job(Kernel kernel, JobProcesses processes, Sentinel sentinel, Process command) {
         this.sentinel = sentinel;
         this.kernel = kernel;
         this.processes = processes;
@@ -58,7 +59,7 @@ public final class Job implements AutoCloseable {
             try {
                 return new Job(kernel, processes, sentinel, builder.start());
             } catch (IOException failed) {
-                sentinel.close();
+                sentinel.dismiss();
                 throw CannotRunException.of(words.get(0), System.getenv().getOrDefault("PATH", ""), failed);
             }
         }
@@ -82,7 +83,8 @@ public final class Job implements AutoCloseable {
         boolean exited = hasCommandExited();
         // A look takes time, and misses the child of a process that forks and ends meanwhile. That process shows as an
         // ended child.
-        return isQuiet(look()) && exited && isQuiet(look());
+        ended = isQuiet(look()) && exited && isQuiet(look());
+        return ended;
     }
 
     private boolean isQuiet(JobProcesses.Look look) {
@@ -133,10 +135,17 @@ public final class Job implements AutoCloseable {
         return true;
     }
 
-    /** Until this is called, the death of this process ends the job. */
+    /**
+     * Until this is called, the death of this process ends the job. A job that was not seen to end is ended in the same way now: {@link
+     * #end} may have failed, for instance for lack of memory or of file descriptors.
+     */
     @Override
     public void close() {
-        sentinel.close();
+        if (ended) {
+            sentinel.dismiss();
+        } else {
+            sentinel.endJob();
+        }
     }
 
     private JobProcesses.Look look() {

@@ -2,17 +2,19 @@ package io.reactorraft.server.job;
 
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A shell that ends the job if this process dies without a word, by SIGKILL or a crash. It waits for the end of a pipe that only this process
  * has open. Nobody adopts the job's orphans then, so the shell knows them by the mark in their environment alone.
  */
-final class Sentinel implements AutoCloseable {
+final class Sentinel {
 
     /** {@code $1} is the mark. SIGKILL is repeated for processes that begin meanwhile. */
     private static final String SCRIPT = """
-            trap '' HUP INT QUIT TERM USR1 USR2 ALRM TSTP
+            trap '' HUP INT QUIT TERM USR1 USR2 ALRM ABRT TSTP
             read -r never
             for signal in TERM none KILL KILL KILL; do
               pids=$(grep -lsF -e "$1" /proc/[0-9]*/environ | cut -d / -f 3)
@@ -21,6 +23,9 @@ final class Sentinel implements AutoCloseable {
               sleep 1
             done
             """;
+
+    /** Twice the time that the script takes at most. */
+    private static final long SCRIPT_SECONDS = 10;
 
     private final @Nullable Process shell;
 
@@ -33,13 +38,20 @@ final class Sentinel implements AutoCloseable {
         if (!(table instanceof ProcessTable.Proc)) {
             return new Sentinel(null);
         }
+        // In a session of its own, the shell outlives a SIGKILL for our whole process group, as timeout sends it.
+        List<String> words = List.of("setsid", "/bin/sh", "-c", SCRIPT, "raft-lock-sentinel", mark);
+        Process apart = launch(words);
+        return new Sentinel(apart == null ? launch(words.subList(1, words.size())) : apart);
+    }
+
+    private static @Nullable Process launch(List<String> words) {
         try {
-            return new Sentinel(new ProcessBuilder("/bin/sh", "-c", SCRIPT, "raft-lock-sentinel", mark)
+            return new ProcessBuilder(words)
                     .redirectOutput(Redirect.DISCARD)
                     .redirectError(Redirect.DISCARD)
-                    .start());
-        } catch (IOException noShell) {
-            return new Sentinel(null);
+                    .start();
+        } catch (IOException notHere) {
+            return null;
         }
     }
 
@@ -48,8 +60,23 @@ final class Sentinel implements AutoCloseable {
         return shell != null && shell.pid() == pid;
     }
 
-    @Override
-    public void close() {
+    /** Has the shell end the job now, and waits for that. */
+    void endJob() {
+        if (shell == null) {
+            return;
+        }
+        try {
+            shell.getOutputStream().close();
+            shell.waitFor(SCRIPT_SECONDS, TimeUnit.SECONDS);
+        } catch (IOException closedAlready) {
+            // The end of this process closes the pipe in any case.
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** For a job that has ended, or never began. */
+    void dismiss() {
         if (shell != null) {
             shell.destroyForcibly();
         }
