@@ -114,6 +114,23 @@ class StartScriptTest {
         }
     }
 
+    /** The command of {@code lock} inherits them. A Java that prints its environment stands for both. */
+    @Test
+    void theVariablesOfTheUserStayAsTheyAre() throws IOException {
+        install("programs");
+        javaHome = directory.resolve("java");
+        Path java = Files.createDirectories(javaHome.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\nexec env\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        List<String> variables = Stream.of("archive", "cache", "command", "found", "jar", "java", "list", "options")
+                .map(name -> name + "=mine")
+                .toList();
+        try (ServerProcess ran = run(variables, "lock", "backup", "./backup.sh")) {
+            assertThat(ran.awaitExit(SOON)).as(ran.everything()).isZero();
+            assertThat(ran.outLines()).containsAll(variables);
+        }
+    }
+
     @Test
     void aMemberWhoseJarIsOverwrittenEnds() throws IOException {
         Path jar = install("programs");
