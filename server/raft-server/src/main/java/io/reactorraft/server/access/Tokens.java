@@ -38,6 +38,9 @@ public final class Tokens {
     private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
     private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("[\u00AB\u00BB\u2018-\u201F]");
 
+    /** A header has bytes, which are read as Latin-1, and no control characters. */
+    private static final Pattern NOT_IN_A_HEADER = Pattern.compile("[^\\t\\x20-\\x7E\\x80-\\xFF]");
+
     private final Path file;
     private final List<Entry> entries = new ArrayList<>();
     private final Map<String, Caller> certificates = new HashMap<>();
@@ -89,9 +92,7 @@ public final class Tokens {
         if (shown.isEmpty()) {
             throw wrong(number, "the token is empty");
         }
-        if (TYPOGRAPHIC_QUOTE.matcher(shown).find()) {
-            throw wrong(number, "the token has a quotation mark without a partner");
-        }
+        requireSendable(number, shown);
         boolean hashed = shown.toLowerCase(Locale.ROOT).startsWith(HASH);
         byte[] hash = hashed ? hash(number, shown) : sha256(shown);
         if (MessageDigest.isEqual(hash, sha256(""))) {
@@ -105,11 +106,20 @@ public final class Tokens {
         }
         Caller caller = name == null ? Caller.unnamed(role, number, hash) : new Caller(name, role);
         entries.add(new Entry(hash, caller));
-        if (!hashed
-                && !written.equals(
-                        shown)) { // earlier versions took single quotes for a part of the token, and clients may send
-            // them
+        // Earlier versions took single quotes for a part of the token, and clients may send them.
+        if (!hashed && !written.equals(shown)) {
             entries.add(new Entry(sha256(written), caller));
+        }
+    }
+
+    private void requireSendable(int number, String token) {
+        if (TYPOGRAPHIC_QUOTE.matcher(token).find()) {
+            throw wrong(number, "the token has a quotation mark without a partner");
+        }
+        Matcher stray = NOT_IN_A_HEADER.matcher(token);
+        if (stray.find()) {
+            String character = SettingText.named(token.codePointAt(stray.start()));
+            throw wrong(number, "the token has a character that no client can send: " + character);
         }
     }
 
