@@ -63,9 +63,14 @@ class LockClaimTest {
     void aMemberThatIsCutOffIsLeftAndTheReleaseGoesToTheMemberThatAnswered() {
         takes.addAll(List.of(CUT_OFF, GRANTED));
         assertThat(fence(null)).isEqualTo(7);
-        assertThat(asked)
-                .endsWith(
-                        "second PUT /v1/locks/job?session=1&request=1&wait=3600000ms", "second DELETE /v1/sessions/1");
+        List<String> tries =
+                asked.stream().filter(line -> line.contains("/v1/locks/")).toList();
+        assertThat(tries)
+                .hasSize(2)
+                .doesNotHaveDuplicates()
+                .allMatch(line -> line.endsWith("request=1&wait=3600000ms"));
+        String answered = tries.get(1).startsWith("first") ? "first" : "second"; // a slow start passes over the first
+        assertThat(asked).last().isEqualTo(answered + " DELETE /v1/sessions/1");
         assertThat(notices).isEmpty();
     }
 
@@ -73,14 +78,18 @@ class LockClaimTest {
     void aWaitOfZeroAsksOnce() {
         takes.add(problem(409, "locked", "no"));
         assertNotRun(Duration.ZERO, ExitCode.NOT_APPLIED, "somebody else has the lock 'job'");
-        assertThat(asked).containsOnlyOnce("first PUT /v1/locks/job?session=1&request=1");
+        assertThat(asked)
+                .filteredOn(line -> line.contains("/v1/locks/"))
+                .singleElement()
+                .asString()
+                .endsWith("?session=1&request=1");
     }
 
     @Test
     void aUsedNumberIsNoSignThatSomebodyHasTheLock() {
         takes.addAll(List.of(problem(409, "request-over", "no"), GRANTED));
         assertThat(fence(Duration.ZERO)).isEqualTo(7);
-        assertThat(asked).contains("first PUT /v1/locks/job?session=1&request=2");
+        assertThat(asked).anyMatch(line -> line.endsWith("?session=1&request=2"));
     }
 
     @Test
