@@ -1,6 +1,8 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.KeptState;
+import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -97,7 +99,9 @@ public final class Restoration {
                         delivery -> state.restore(snapshot, contentOf(snapshot, delivery), delivery)
                                 .subscribeOn(delivery),
                         SnapshotDelivery::dispose)
-                .publishOn(applyThread);
+                .publishOn(applyThread)
+                .doOnSuccess(
+                        done -> state.machines().all().flatMap(PartState::kept).forEach(KeptState::keepIfDue));
     }
 
     private void warnOfLater(String machine, int writer, int known) {

@@ -18,6 +18,7 @@ public final class KeptState {
     private volatile @Nullable Mono<List<ByteBuffer>> kept;
     private volatile @Nullable Throwable failure;
     private volatile long neededUpTo = -1;
+    private volatile @Nullable Runnable dueKeep;
 
     KeptState(StateMachine<?, ?> machine) {
         this.machine = machine;
@@ -80,9 +81,18 @@ public final class KeptState {
                 .then(content.wasRead())
                 .doOnNext(end -> {
                     if (isNew && content.isEmpty()) {
-                        keep(version, index);
+                        dueKeep = () -> keep(version, index);
                     }
                 })
                 .then();
+    }
+
+    /** Follows {@link #load}, on the apply thread. The state machine's {@code restore} may have completed on any thread. */
+    public void keepIfDue() {
+        Runnable due = dueKeep;
+        dueKeep = null;
+        if (due != null) {
+            due.run();
+        }
     }
 }

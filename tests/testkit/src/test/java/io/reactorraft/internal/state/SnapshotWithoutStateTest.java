@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** A snapshot may hold no bytes for a state machine. A skip must still bring that state machine back to where the snapshot stands. */
 class SnapshotWithoutStateTest {
@@ -89,6 +91,39 @@ class SnapshotWithoutStateTest {
         Told.of(node.part(Visitors.class).propose(7L)).after(cluster).value();
         skipPoison(node);
         assertThat(List.of(counter.value, visitors.value)).containsExactly(10L, 7L);
+    }
+
+    /** A restore may complete on a thread of the application, and a state machine may insist on the apply thread. */
+    @Test
+    void theStateAfterAnEmptySnapshotIsNotCapturedByWhoeverCompletesTheRestore() {
+        found(RaftNode.builder("n1", new Counter()), Flux.empty(), Flux.empty());
+        Sinks.Empty<Void> restored = Sinks.empty();
+        AtomicInteger captures = new AtomicInteger();
+        Counter counter = new Counter() {
+            @Override
+            public Flux<ByteBuffer> snapshot() {
+                captures.incrementAndGet();
+                return super.snapshot();
+            }
+
+            @Override
+            public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+                return super.restore(snapshot).then(restored.asMono());
+            }
+        };
+        Told.of(cluster.create("n1", new Machines<>(counter, Map.of("visitors", new Visitors())))
+                .start());
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(restored.currentSubscriberCount()).isOne();
+
+        AtomicInteger byTheCompleter = new AtomicInteger(-1);
+        cluster.time.schedule(() -> {
+            restored.tryEmitEmpty();
+            byTheCompleter.set(captures.get());
+        });
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(byTheCompleter).hasValue(0);
+        assertThat(captures).hasValue(1);
     }
 
     @Test
