@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Conditional;
 public class RaftShedLockAutoConfiguration {
 
     @Bean
-    @Conditional(OnlyPrimaryLockProviders.class)
+    @Conditional(OnlyWrappingLockProviders.class)
     ExtensibleLockProvider raftLockProvider(ConfigurableApplicationContext context) {
         return new RaftLockProvider(context);
     }

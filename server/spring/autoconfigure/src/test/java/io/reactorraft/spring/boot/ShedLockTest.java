@@ -112,6 +112,21 @@ class ShedLockTest extends AbstractExtensibleLockProviderIntegrationTest {
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean("raftLockProvider"));
     }
 
+    static class HasAPrimaryOne {
+        @Bean
+        @Primary
+        LockProvider database() {
+            return wanted -> Optional.empty();
+        }
+    }
+
+    /** ShedLock 6 fails each job if there are two providers. */
+    @Test
+    void aPrimaryProviderThatWrapsNothingStaysTheOnlyOne() {
+        runner.withUserConfiguration(HasAPrimaryOne.class)
+                .run(context -> assertThat(context.getBeanNamesForType(LockProvider.class)).containsExactly("database"));
+    }
+
     /** As the page has it. */
     static class MakesItsOwn {
         @Bean
