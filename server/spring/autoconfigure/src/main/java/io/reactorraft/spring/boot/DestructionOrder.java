@@ -9,15 +9,22 @@ import io.reactorraft.spi.Transport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.AbstractBeanFactory;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Destroys the application's beans before the node stops, except those that the node needs. Any bean may hold a lock until it is
@@ -38,7 +45,7 @@ final class DestructionOrder implements BeanPostProcessor, PriorityOrdered {
             Tracing.class);
 
     private final ConfigurableListableBeanFactory beans;
-    private final Set<String> ready = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Map<String, Object> ready = Collections.synchronizedMap(new LinkedHashMap<>());
 
     DestructionOrder(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
@@ -46,8 +53,8 @@ final class DestructionOrder implements BeanPostProcessor, PriorityOrdered {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (beans.containsBeanDefinition(name)) {
-            ready.add(name);
+        if (beans.containsBeanDefinition(name) && beans.getMergedBeanDefinition(name).isSingleton()) {
+            ready.putIfAbsent(name, bean); // a factory bean comes before its product
         }
         return bean;
     }
@@ -55,15 +62,39 @@ final class DestructionOrder implements BeanPostProcessor, PriorityOrdered {
     /** Only while the context destroys its beans. Returns when Spring has waited for all tasks that it waits for. */
     void destroyAllButTheNode() {
         Set<String> needed = neededByTheNode();
-        List<String> names = new ArrayList<>(ready);
+        List<String> names = new ArrayList<>(ready.keySet());
         Collections.reverse(names);
         for (String name : names) {
             if (needed.contains(name)) {
                 endTasks(name);
-            } else if (beans instanceof DefaultSingletonBeanRegistry singletons) {
+            } else if (beans instanceof AbstractBeanFactory singletons && isDisposable(name, singletons)) {
                 singletons.destroySingleton(name);
             }
         }
+    }
+
+    /**
+     * Whether Spring has anything to do at the end of this bean. Other beans have to stay: a task or a {@code @PreDestroy} method may still
+     * look them up, as each event does with its listeners, and a destroyed bean cannot be found.
+     */
+    private boolean isDisposable(String name, AbstractBeanFactory singletons) {
+        Object bean = ready.get(name);
+        if (bean == null || !beans.containsBeanDefinition(name)) {
+            return false;
+        }
+        return bean instanceof DisposableBean
+                || bean instanceof AutoCloseable
+                || hasDestroyMethod(bean, beans.getMergedBeanDefinition(name))
+                || singletons.getBeanPostProcessors().stream()
+                        .anyMatch(processor -> processor instanceof DestructionAwareBeanPostProcessor destroyer
+                                && destroyer.requiresDestruction(bean));
+    }
+
+    private static boolean hasDestroyMethod(Object bean, BeanDefinition definition) {
+        String method = definition.getDestroyMethodName();
+        return AbstractBeanDefinition.INFER_METHOD.equals(method)
+                ? ClassUtils.hasMethod(bean.getClass(), "close") || ClassUtils.hasMethod(bean.getClass(), "shutdown")
+                : StringUtils.hasLength(method);
     }
 
     /** An executor that the state machine has injected runs the application's jobs, too. */
