@@ -52,7 +52,8 @@ class RuntimeSourcesTest {
     /** By the sources, since the Spring modules are not on this class path. */
     @Test
     void noProductModuleNamesAnInternalPackageOfAnother() {
-        Map<String, String> owners = Map.of("", "reactor-raft", "wal.", "wal", "rsocket.", "rsocket-transport");
+        Map<String, String> owners =
+                Map.of("", "reactor-raft", "wal.", "wal", "rsocket.", "rsocket-transport", "spring.boot.", "server");
         Pattern internal = Pattern.compile("io\\.reactorraft\\.((?:\\w+\\.)*?)internal\\.");
         Set<String> uses = new TreeSet<>();
         Stream.of("reactor-raft", "wal", "rsocket-transport", "server").forEach(module -> {

@@ -53,7 +53,8 @@ final class DestructionOrder implements BeanPostProcessor, PriorityOrdered {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (beans.containsBeanDefinition(name) && beans.getMergedBeanDefinition(name).isSingleton()) {
+        if (beans.containsBeanDefinition(name)
+                && beans.getMergedBeanDefinition(name).isSingleton()) {
             ready.putIfAbsent(name, bean); // a factory bean comes before its product
         }
         return bean;

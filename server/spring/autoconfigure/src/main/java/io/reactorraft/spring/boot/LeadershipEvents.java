@@ -5,6 +5,8 @@ import io.reactorraft.spring.LeadershipChanged;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.jobs.GroupLeadership;
+import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.spring.boot.internal.jobs.LeaderGuards;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;

@@ -9,7 +9,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Gives leadership up before everything else stops: {@link io.reactorraft.spring.LeaderOnly} methods end, streams of leadership complete,
- * listeners hear of it, and another member takes over. The node itself goes on as a follower until {@link NodeStop} stops it, behind the
+ * listeners hear of it, and another member takes over. The node itself goes on as a follower until {@link LastStop} stops it, behind the
  * web server, so requests under way get their answers.
  *
  * <p>Where {@link NodeReadiness} does not wait until the node has started, this does.

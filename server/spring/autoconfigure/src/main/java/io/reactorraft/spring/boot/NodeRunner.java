@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Opens the node when the application starts, before all else, so that the log is read back while the rest starts. {@link
- * NodeReadiness} waits for it. {@link NodeStop} stops it after all else.
+ * NodeReadiness} waits for it. {@link LastStop} stops it after all else.
  *
  * <p>A thread keeps the process alive meanwhile, as that of a web server does.
  *
@@ -219,7 +219,7 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
         return pastItsPhase;
     }
 
-    /** The start of the application may fail before there is a {@link NodeStop}. */
+    /** The start of the application may fail before there is a {@link LastStop}. */
     @Override
     public void destroy() {
         end().toFuture().join();

@@ -47,6 +47,7 @@ final class OnlyWrappingLockProviders implements ConfigurationCondition {
         Class<?> type = ClassUtils.resolveClassName(name, context.getClassLoader());
         return factory == null
                 ? Stream.of(type.getDeclaredConstructors())
-                : Stream.of(type.getDeclaredMethods()).filter(method -> method.getName().equals(factory.getMethodName()));
+                : Stream.of(type.getDeclaredMethods())
+                        .filter(method -> method.getName().equals(factory.getMethodName()));
     }
 }

@@ -9,6 +9,7 @@ import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
@@ -60,7 +61,7 @@ public class RaftAutoConfiguration {
         return NodeConfig.isTuned(environment, files) ? NodeConfig.of(tuning.getObject()) : RaftConfig.defaults();
     }
 
-    /** The node. {@link NodeStop} ends it, not the container's guess at a method of that name. */
+    /** The node. {@link LastStop} ends it, not the container's guess at a method of that name. */
     @Bean(name = NodeTypes.NODE, destroyMethod = "")
     @ConditionalOnMissingBean(RaftNode.class)
     RaftNode<?, ?> raftNode(
@@ -143,8 +144,8 @@ public class RaftAutoConfiguration {
 
     @Bean
     @Lazy(false)
-    NodeStop raftNodeStop(NodeRunner runner, DestructionOrder others, Shutdown shutdown) {
-        return new NodeStop(runner, others, shutdown);
+    LastStop raftLastStop(NodeRunner runner, DestructionOrder others, Shutdown shutdown) {
+        return new LastStop(runner, others, shutdown);
     }
 
     @Bean

@@ -4,6 +4,8 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.jobs.JobLeadership;
+import io.reactorraft.spring.boot.internal.jobs.NamedLeaderships;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -1,6 +1,8 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.jobs.JobLeadership;
+import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -5,27 +5,23 @@
  *
  * <ul>
  * <li>Settings: {@code RaftProperties} and {@code RaftTuning} become a node in {@code NodePlace}, {@code NodeConfig} and {@code
- * NodeAssembly}. {@code NodeTypes} and {@code InjectedNode} make the node a bean. TLS and codecs have configurations of their own.
+ * NodeAssembly}. {@code NodeTypes} and {@code InjectedNode} make the node a bean. TLS, codecs and recovery have configurations of their own.
  * <li>Start: {@code NodeRunner} opens the node, {@code EarlyStart} does so for a bean that waits, and {@code NodeReadiness} holds the
  * runners back. The {@code …FailureAnalyzer}s explain a failed start.
  * <li>Stop, in this order: {@code Shutdown} tells that it has begun, {@code NodeLifecycle} and {@code Leaving} give leaderships up, {@code
- * DestructionOrder} destroys the other beans, and {@code NodeStop} stops the node. {@code NodeEnding} handles a node that ends by itself.
+ * DestructionOrder} destroys the other beans, and {@code LastStop} stops the node. {@code NodeEnding} handles a node that ends by itself.
  * <li>Events: {@code LeadershipEvents} and {@code LeadershipStreams}.
  * </ul>
  *
- * <h2>Jobs: {@code @LeaderOnly}</h2>
+ * <h2>Jobs</h2>
  *
- * <ul>
- * <li>Proxies: {@code LeaderOnlyProcessor}, with {@code LeaderOnlyMethods}, {@code SelfCalls} and {@code EarlyProxies}.
- * <li>A call: {@code LeaderOnlyInterceptor} asks {@code LeaderGuards} for a {@code GroupLeadership}, or for the {@code JobLeadership} of
- * a name from {@code LeadershipNames}. {@code LeaderCalls} counts the call, and {@code OwnThreads} cancels it.
- * </ul>
+ * <p>The package {@code internal.jobs} runs the {@code @LeaderOnly} methods.
  *
  * <h2>Integrations</h2>
  *
  * <ul>
  * <li>Locks, leaderships and the map: {@code RaftCoordinationAutoConfiguration}, with {@code CoordinationCalls} and {@code LockHolders}.
- * <li>ShedLock: {@code RaftShedLockAutoConfiguration}.
+ * <li>ShedLock: {@code RaftShedLockAutoConfiguration} and {@code RaftLockProvider}. The locks are in {@code internal.shedlock}.
  * <li>Spring Integration: {@code RaftLockRegistryAutoConfiguration} for locks and for each {@code RoleLeadership}, and {@code
  * RaftIntegrationAutoConfiguration} for the role of the group.
  * </ul>
@@ -34,6 +30,11 @@
  *
  * <p>{@code RaftEndpoint}, {@code NodeHealth} with one configuration for each major version of Spring Boot, and {@code
  * RaftMetricsAutoConfiguration}.
+ *
+ * <h2>Why the rest is one package</h2>
+ *
+ * <p>The configurations are public types, so they cannot move. They make most of the other classes, which a split would have to open. The
+ * node's classes also use the public {@code RaftProperties}, and {@code NodeRunner} and {@code NodeHealth} use each other.
  */
 @NullMarked
 package io.reactorraft.spring.boot;

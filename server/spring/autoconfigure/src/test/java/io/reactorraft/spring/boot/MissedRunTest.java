@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Objects;

@@ -7,19 +7,19 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /** A leadership that a test gives and takes. */
-final class SettableLeadership implements RaftLeadership {
+public final class SettableLeadership implements RaftLeadership {
     private final Sinks.Many<Leadership> changes = Sinks.many().replay().latest();
     private volatile Leadership current = new Leadership("default", 0, Role.FOLLOWER, null);
 
-    SettableLeadership() {
+    public SettableLeadership() {
         changes.tryEmitNext(current).orThrow();
     }
 
-    void lead(long term) {
+    public void lead(long term) {
         show(new Leadership("default", term, Role.LEADER, "n1"));
     }
 
-    void follow(long term) {
+    public void follow(long term) {
         show(new Leadership("default", term, Role.FOLLOWER, "n2"));
     }
 

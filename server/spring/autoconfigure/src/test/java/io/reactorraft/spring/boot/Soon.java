@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 
 /** Waits for what happens on other threads. */
-final class Soon {
-    static final Duration LIMIT = Duration.ofSeconds(60);
+public final class Soon {
+    public static final Duration LIMIT = Duration.ofSeconds(60);
 
     private Soon() {}
 
-    static void until(String what, Callable<Boolean> reached) throws Exception {
+    public static void until(String what, Callable<Boolean> reached) throws Exception {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (!reached.call()) {
             if (System.nanoTime() > end) {

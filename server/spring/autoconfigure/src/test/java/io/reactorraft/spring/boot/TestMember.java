@@ -7,11 +7,11 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** An application with the coordination, whose node runs in memory and leads once it has started. */
-final class TestMember {
+public final class TestMember {
     private TestMember() {}
 
     /** For one run. */
-    static ApplicationContextRunner application() {
+    public static ApplicationContextRunner application() {
         TestRaft raft = new TestRaft().part("coordination", Coordination::state);
         return new ApplicationContextRunner()
                 .withConfiguration(

@@ -1,0 +1,147 @@
+package io.reactorraft.spring.boot.internal.jobs;
+
+import io.reactorraft.spring.LeaderOnly;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+
+/** The leaderships that {@link LeaderOnly} methods need, and the calls that run under each. This instance stands for those with a name. */
+public final class LeaderGuards {
+    private final LeadershipNames names;
+    private final Supplier<@Nullable NamedLeaderships> library;
+    private final Guard group;
+    private final Map<String, Guard> named = new ConcurrentHashMap<>();
+    private State state = State.WAITING;
+
+    private enum State {
+        WAITING,
+        STANDING,
+        LEFT
+    }
+
+    /** {@code candidate}: null for the leadership of the group. */
+    record Guard(RequiredLeadership leadership, LeaderCalls calls, NamedLeaderships.@Nullable Candidate candidate) {
+
+        /** Work that has lost its leadership holds nobody up. */
+        Mono<Void> callsEnded() {
+            return leadership.isHeld() ? calls.ended() : Mono.empty();
+        }
+    }
+
+    /** @param library for leaderships with a name; null: the application does not have it */
+    LeaderGuards(RequiredLeadership group, LeadershipNames names, Supplier<@Nullable NamedLeaderships> library) {
+        this.names = names;
+        this.library = library;
+        this.group = new Guard(group, new LeaderCalls(), null);
+    }
+
+    /** For the text in the annotation. An empty name stands for the group. */
+    Guard of(String text) {
+        String name = names.of(text);
+        Guard known = name.isEmpty() ? group : named.get(name);
+        return known == null ? add(name) : known;
+    }
+
+    /** Refuses a name that has no effect in this application. */
+    void require(String name, Method method) {
+        try {
+            of(name);
+        } catch (RuntimeException refused) {
+            throw new IllegalStateException(
+                    "@LeaderOnly(\"" + name + "\") on " + method + " cannot work: " + refused.getMessage(), refused);
+        }
+    }
+
+    private Guard add(String name) {
+        NamedLeaderships all = library.get(); // before the lock, since it may make beans
+        if (all == null) {
+            throw new IllegalStateException(
+                    "leaderships with a name need the library reactor-raft-coordination, which is"
+                            + " not on the class path. Add it to the dependencies of the application");
+        }
+        NamedLeaderships.Candidate candidate = all.candidate(name);
+        return addOnce(name, new Guard(candidate, group.calls.besides(), candidate));
+    }
+
+    private synchronized Guard addOnce(String name, Guard added) {
+        Guard known = named.putIfAbsent(name, added);
+        if (known != null) {
+            return known;
+        }
+        if (state == State.STANDING && added.candidate != null) {
+            added.candidate.stand();
+        }
+        if (state == State.LEFT) {
+            added.calls.close();
+        }
+        return added;
+    }
+
+    /** The application is about to start its jobs. */
+    public synchronized void stand() {
+        state = State.STANDING;
+        candidates().forEach(NamedLeaderships.Candidate::stand);
+    }
+
+    /** Completes once each leadership with a name has an instance that leads. */
+    public Mono<Void> decided() {
+        return Mono.when(
+                candidates().stream().map(NamedLeaderships.Candidate::decided).toList());
+    }
+
+    /**
+     * Takes no more calls, and gives each leadership with a name up once its own calls have ended.
+     *
+     * @return completes once the calls under the leadership of the group have ended
+     */
+    public Mono<Void> close() {
+        synchronized (this) {
+            state = State.LEFT;
+        }
+        for (Guard guard : all()) {
+            guard.calls.close();
+            NamedLeaderships.Candidate candidate = guard.candidate;
+            if (candidate != null) {
+                guard.callsEnded().doFinally(signal -> candidate.withdraw()).subscribe();
+            }
+        }
+        return group.callsEnded();
+    }
+
+    /** After {@link #close}: completes once the calls under all leaderships have ended. */
+    public Mono<Void> callsEnded() {
+        return Mono.when(all().stream().map(Guard::callsEnded).toList());
+    }
+
+    /** Whether this thread runs a call. */
+    public boolean isInsideACall() {
+        return group.calls.isInside(Context.empty());
+    }
+
+    public void cancelPublishers() {
+        all().forEach(guard -> guard.calls.cancelPublishers());
+    }
+
+    private synchronized List<Guard> all() {
+        List<Guard> all = new ArrayList<>(named.values());
+        all.add(group);
+        return all;
+    }
+
+    private List<NamedLeaderships.Candidate> candidates() {
+        List<NamedLeaderships.Candidate> found = new ArrayList<>();
+        for (Guard guard : named.values()) {
+            NamedLeaderships.Candidate candidate = guard.candidate;
+            if (candidate != null) {
+                found.add(candidate);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,26 @@
+package io.reactorraft.spring.boot.internal.jobs;
+
+import reactor.core.publisher.Mono;
+
+/**
+ * Stands for leaderships with a name. The bean is there if the application has {@code reactor-raft-coordination}. Without it, nothing here
+ * refers to the classes of that library.
+ */
+public interface NamedLeaderships {
+
+    /** A leadership for which this instance does not stand yet. */
+    Candidate candidate(String name);
+
+    /** This instance as a candidate for one leadership. */
+    interface Candidate extends RequiredLeadership {
+
+        /** Wants the leadership from now on, until {@link #withdraw}. */
+        void stand();
+
+        /** Gives the leadership up, or the wish for it. Another instance can have it at once. */
+        void withdraw();
+
+        /** Completes once this instance leads, or another one does. */
+        Mono<Void> decided();
+    }
+}

@@ -1,0 +1,16 @@
+package io.reactorraft.spring.boot.internal.jobs;
+
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+
+/** What an instance needs to run a {@link io.reactorraft.spring.LeaderOnly} method: the leadership of the group, or one with a name. */
+interface RequiredLeadership {
+
+    /** Whether this instance has it now. */
+    boolean isHeld();
+
+    /** Lets work run until this instance loses what it has now. Then the work is cancelled and completes. Null: it has nothing. */
+    @Nullable
+    UnaryOperator<Flux<Object>> untilLoss();
+}

@@ -1,0 +1,11 @@
+/**
+ * ShedLock's locks as entries of the shared map. {@code MapLockProvider} is the way in, and blocks the thread of the job.
+ *
+ * {@code ShedLocks} repeats takes and extensions, and {@code PendingUnlocks} repeats unlocks, both on Reactor's threads. {@code
+ * ShedLockTable} makes each change of a {@code ShedLockEntry}. {@code ShedLockHolds} knows the locks of this process, and {@code
+ * SavedUnlocks} keeps unlocks for the next start.
+ */
+@NullMarked
+package io.reactorraft.spring.boot.internal.shedlock;
+
+import org.jspecify.annotations.NullMarked;
