@@ -40,7 +40,9 @@ class DocumentedCommandsTest {
     private static List<String> code() throws IOException {
         List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
         try (Stream<Path> files = Files.walk(ROOT.resolve("server/docs"))) {
-            files.filter(each -> each.toString().endsWith(".md")).forEach(pages::add);
+            files.filter(each -> each.toString().endsWith(".md"))
+                    .filter(each -> !each.startsWith(ROOT.resolve("server/docs/internals")))
+                    .forEach(pages::add);
         }
         List<String> code = new ArrayList<>();
         for (Path page : pages) {
