@@ -9,22 +9,15 @@ import io.reactorraft.spi.Transport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
-import org.springframework.beans.factory.support.AbstractBeanDefinition;
-import org.springframework.beans.factory.support.AbstractBeanFactory;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.StringUtils;
 
 /**
  * Destroys the application's beans before the node stops, except those that the node needs. Any bean may hold a lock until it is
@@ -45,7 +38,7 @@ final class DestructionOrder implements BeanPostProcessor, PriorityOrdered {
             Tracing.class);
 
     private final ConfigurableListableBeanFactory beans;
-    private final Map<String, Object> ready = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Set<String> ready = Collections.synchronizedSet(new LinkedHashSet<>());
 
     DestructionOrder(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
@@ -53,9 +46,8 @@ final class DestructionOrder implements BeanPostProcessor, PriorityOrdered {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (beans.containsBeanDefinition(name)
-                && beans.getMergedBeanDefinition(name).isSingleton()) {
-            ready.putIfAbsent(name, bean); // a factory bean comes before its product
+        if (beans.containsBeanDefinition(name)) {
+            ready.add(name);
         }
         return bean;
     }
@@ -63,39 +55,15 @@ final class DestructionOrder implements BeanPostProcessor, PriorityOrdered {
     /** Only while the context destroys its beans. Returns when Spring has waited for all tasks that it waits for. */
     void destroyAllButTheNode() {
         Set<String> needed = neededByTheNode();
-        List<String> names = new ArrayList<>(ready.keySet());
+        List<String> names = new ArrayList<>(ready);
         Collections.reverse(names);
         for (String name : names) {
             if (needed.contains(name)) {
                 endTasks(name);
-            } else if (beans instanceof AbstractBeanFactory singletons && isDisposable(name, singletons)) {
+            } else if (beans instanceof DefaultSingletonBeanRegistry singletons) {
                 singletons.destroySingleton(name);
             }
         }
-    }
-
-    /**
-     * Whether Spring has anything to do at the end of this bean. Other beans have to stay: a task or a {@code @PreDestroy} method may still
-     * look them up, as each event does with its listeners, and a destroyed bean cannot be found.
-     */
-    private boolean isDisposable(String name, AbstractBeanFactory singletons) {
-        Object bean = ready.get(name);
-        if (bean == null || !beans.containsBeanDefinition(name)) {
-            return false;
-        }
-        return bean instanceof DisposableBean
-                || bean instanceof AutoCloseable
-                || hasDestroyMethod(bean, beans.getMergedBeanDefinition(name))
-                || singletons.getBeanPostProcessors().stream()
-                        .anyMatch(processor -> processor instanceof DestructionAwareBeanPostProcessor destroyer
-                                && destroyer.requiresDestruction(bean));
-    }
-
-    private static boolean hasDestroyMethod(Object bean, BeanDefinition definition) {
-        String method = definition.getDestroyMethodName();
-        return AbstractBeanDefinition.INFER_METHOD.equals(method)
-                ? ClassUtils.hasMethod(bean.getClass(), "close") || ClassUtils.hasMethod(bean.getClass(), "shutdown")
-                : StringUtils.hasLength(method);
     }
 
     /** An executor that the state machine has injected runs the application's jobs, too. */

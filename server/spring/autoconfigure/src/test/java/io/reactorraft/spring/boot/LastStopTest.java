@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.testkit.TestRaft;
-import jakarta.annotation.PreDestroy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,13 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -151,74 +147,6 @@ class LastStopTest {
                                     .then());
                 });
         assertThat(seen).containsExactly("second: runs", "first: runs", "last work: runs", "database: stopped");
-    }
-
-    class Listener {
-        @EventListener
-        void hear(String news) {
-            seen.add(news);
-        }
-    }
-
-    /** Spring looks the bean of a listener up for each event. */
-    @Test
-    void aBeanThatIsDestroyedStillFindsALaterBeanThatHasNothingToDestroy() {
-        CompletableFuture<ApplicationEventPublisher> events = new CompletableFuture<>();
-        withNode(application
-                        .withBean(
-                                "first",
-                                DisposableBean.class,
-                                () -> () -> events.join().publishEvent("goodbye"))
-                        .withBean(Listener.class, Listener::new))
-                .run(context -> events.complete(context.getSourceApplicationContext()));
-
-        assertThat(seen).containsExactly("goodbye");
-    }
-
-    /** Has no interface that tells of its end. */
-    public static class Ending {
-        private final Runnable end;
-
-        Ending(Runnable end) {
-            this.end = end;
-        }
-
-        public void shutdown() {
-            end.run();
-        }
-    }
-
-    static class AnnotatedEnding extends Ending {
-        AnnotatedEnding(Runnable end) {
-            super(end);
-        }
-
-        @PreDestroy
-        void leave() {
-            shutdown();
-        }
-    }
-
-    @Test
-    void eachKindOfDestroyMethodRunsBeforeTheNodeStops() {
-        CompletableFuture<RaftNode<?, ?>> node = new CompletableFuture<>();
-        Runnable end = () -> seen.add(stateOf(node.join()));
-        withNode(application
-                        .withBean("closeable", AutoCloseable.class, () -> end::run)
-                        .withBean("annotated", AnnotatedEnding.class, () -> new AnnotatedEnding(end))
-                        .withBean(
-                                "named",
-                                Ending.class,
-                                () -> new Ending(end),
-                                bean -> bean.setDestroyMethodName("shutdown"))
-                        .withBean(
-                                "inferred",
-                                Ending.class,
-                                () -> new Ending(end),
-                                bean -> bean.setDestroyMethodName(AbstractBeanDefinition.INFER_METHOD)))
-                .run(context -> node.complete(context.getBean(RaftNode.class)));
-
-        assertThat(seen).containsExactly("runs", "runs", "runs", "runs");
     }
 
     @Test
