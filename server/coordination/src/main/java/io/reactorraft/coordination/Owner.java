@@ -36,7 +36,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
     private final Workers workers;
     private final int maxClaims;
     private final SessionKeeper keeper;
-    private final Outbox outbox;
+    private final CommandQueue commands;
     private final Map<Long, Claim> claims = new LinkedHashMap<>(); // in the order in which they ask
     private long numbers;
     private boolean started;
@@ -47,7 +47,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         this.workers = workers;
         this.maxClaims = maxClaims;
         this.keeper = new SessionKeeper(group, workers, sessionTime, this);
-        this.outbox = new Outbox(group, workers.owner());
+        this.commands = new CommandQueue(group, workers.owner());
     }
 
     /** The node has caught up with a leader. On any thread. */
@@ -192,7 +192,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         long session = keeper.session();
         claim.askIn(session);
         if (session != 0) {
-            outbox.send(
+            commands.send(
                     Commands.acquire(session, claim),
                     result -> answered(claim, session, result),
                     error -> failed(claim, session, error));
@@ -251,7 +251,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
     }
 
     private void tellReleased(Claim claim, long session) {
-        outbox.send(Commands.release(session, claim), done -> forget(claim), error -> {
+        commands.send(Commands.release(session, claim), done -> forget(claim), error -> {
             claim.confirmRelease(); // nobody waits longer than for one try
             later(() -> {
                 if (claims.get(claim.number()) == claim) {
@@ -295,7 +295,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
 
     @Override
     public Mono<Void> lost(long session, RaftException why) {
-        outbox.clear();
+        commands.clear();
         List<Mono<Void>> working = new ArrayList<>();
         for (Claim claim : List.copyOf(claims.values())) {
             if (claim.state() == Claim.State.ASKED) {

@@ -1,20 +1,32 @@
 /**
  * Locks, leaderships and a shared map for the instances of an application, kept by its own Raft group. Begin with {@link
- * io.reactorraft.coordination.Coordination}.
+ * io.reactorraft.coordination.Coordination}. A semicolon separates public types from hidden classes.
  *
- * <p>The hidden classes, from the replicated state to the caller:
- * <ul>
- * <li>{@code CoordinationState}: what all instances agree on. {@code HeldNames} has the queues, {@code ClosedRequests} what must never be
- * granted, {@code Numbers} the one counter. The map is a tree of the package {@code store}. {@code StateWriter} and {@code StateReader} make
- * its snapshots, and {@code StateHash} the hash by which replicas are compared.
- * <li>{@code Owner}: this process as an owner. {@code SessionKeeper} keeps its session alive, and each {@code Claim} is a request for a name.
- * {@code Patience} limits the wait for a claim, and {@code Work} runs under it.
- * <li>{@code Attachment}: starts the listeners of a replica, for a process and for a server.
- * <li>{@code SessionExpiry}: ends the sessions of others.
- * <li>{@code GroupSessions} and {@code WaitingClients}: the {@link io.reactorraft.coordination.serving.ClientSessions} that a server offers.
- * <li>{@code LocalLock}, {@code BlockingLock}, {@code LocalElection} and {@code LocalMap}: what the application calls. {@code Views} shows
- * them changes.
- * </ul>
+ * <pre>
+ *   what the application calls, on any thread
+ *     the entry            Coordination; LocalCoordination
+ *     locks                FencedLock, Grant; LocalLock, BlockingLock, ThreadHolds
+ *     leaderships          Election; LocalElection, Leaderships
+ *     the shared map       SharedMap, Entry; LocalMap, DecodedMap, UpdateQueues
+ *     work under a name    Work, CancelThreads
+ *     streams of changes   Views
+ *   this process as an owner, on the owner's thread
+ *     its session          SessionKeeper
+ *     its requests         Owner, Claim, Patience, CommandQueue
+ *     sessions of others   SessionExpiry
+ *   a server's clients     GroupSessions, WaitingClients, ClientAnswers
+ *   the replicated state, on the apply thread
+ *     commands             CoordinationState, Commands, Results, Rules, Limits
+ *     names and queues     HeldNames, SessionRequests
+ *     sessions             OwnerSession, RequestNumbers, ClosedRequests, NumberRanges
+ *     fences and ids       Numbers
+ *     snapshots, hash      StateWriter, StateReader, StateHash
+ *   the tie to the node    Group, PartGroup, Attachment, StateListener
+ *   threads                BlockHoundRules; Workers
+ * </pre>
+ *
+ * <p>The package stays whole. {@code Coordination} makes both the state and the owner, and the owner and the server's clients read the
+ * state directly. A split into packages would make the state's classes public.
  */
 @NullMarked
 package io.reactorraft.coordination;

@@ -60,11 +60,11 @@ class OwnerTest {
     void asksSoMuchAtATime() {
         Owner owner = new Owner(group, workers, Duration.ofSeconds(15), Owner.MAX_CLAIMS);
         owner.start();
-        for (int i = 0; i < 2 * Outbox.MAX_IN_FLIGHT; i++) {
+        for (int i = 0; i < 2 * CommandQueue.MAX_IN_FLIGHT; i++) {
             owner.claim(new Claim(Kind.LOCK, "lock " + i, Patience.UNLIMITED, null));
         }
         threads.runUntil(1);
 
-        assertThat(group.asked).isEqualTo(Outbox.MAX_IN_FLIGHT);
+        assertThat(group.asked).isEqualTo(CommandQueue.MAX_IN_FLIGHT);
     }
 }

@@ -11,7 +11,7 @@ import reactor.core.scheduler.Scheduler;
  * Proposes commands in their order, only so many at a time: after an election a process may have to ask for all its names again. Its
  * callers bound how many wait. On the owner's thread, where it also tells the answers.
  */
-final class Outbox {
+final class CommandQueue {
     /** Enough to keep a group busy, and far from what its nodes refuse. */
     static final int MAX_IN_FLIGHT = 512;
 
@@ -22,7 +22,7 @@ final class Outbox {
 
     private record Message(Command command, Consumer<Result> answered, Consumer<Throwable> failed) {}
 
-    Outbox(Group group, Scheduler owner) {
+    CommandQueue(Group group, Scheduler owner) {
         this.group = group;
         this.owner = owner;
     }
