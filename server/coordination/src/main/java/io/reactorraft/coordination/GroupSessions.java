@@ -51,7 +51,10 @@ final class GroupSessions implements ClientSessions {
                 .repeat()
                 .timeout(LONGEST_SILENCE, silent, workers.owner())
                 .share()
-                .then(Mono.never());
+                .then(Mono.<Answer>never())
+                // share() fails a subscriber that arrives while the last one leaves, so both happen on one thread.
+                .subscribeOn(workers.owner())
+                .cancelOn(workers.owner());
     }
 
     @Override
