@@ -29,7 +29,7 @@ final class CancelThreads {
                 TimeUnit.SECONDS,
                 queue,
                 task -> daemon(task, instance),
-                (task, full) -> queue.add(task));
+                (task, full) -> queue.enqueue(task));
         return Schedulers.fromExecutor(task -> submit(pool, task));
     }
 
@@ -51,6 +51,11 @@ final class CancelThreads {
         @Override
         public boolean offer(Runnable task) {
             return tryTransfer(task);
+        }
+
+        /** On Java 21.0.2, {@code add} calls {@link #offer} and would drop the task (JDK-8323659). */
+        void enqueue(Runnable task) {
+            super.offer(task);
         }
     }
 }
