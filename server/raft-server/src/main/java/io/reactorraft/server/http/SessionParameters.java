@@ -26,7 +26,8 @@ record SessionParameters(String client, Duration time) {
     }
 
     private static SessionParameters of(Query query, JsonNode body) {
-        if (!body.isObject() && !body.isMissingNode()) { // missing: the body has no bytes
+        // Missing: the body has no bytes. Some libraries send null when they are given no body.
+        if (!body.isObject() && !body.isMissingNode() && !body.isNull()) {
             throw Problem.invalid("body", "must be an object with client and time");
         }
         JsonBody.only(body, "", NAMES);

@@ -221,6 +221,7 @@ class LockRoutesTest {
         assertInvalid(http.put(path("/v1/locks/", one, 1), "wait=1m"), "body");
 
         assertThat(http.put("/v1/sessions/" + one, "{ }").status()).isEqualTo(200);
+        assertThat(openWith("?time=1m", "null").header("session-time")).isEqualTo("60s");
         http.get("/v1/locks/stock").isProblem(404, "not-found", "no");
     }
 
