@@ -3,11 +3,29 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.Leadership;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftNode;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Hands leadership over while the node goes on. */
 final class Handover {
+    static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** If all instances stop, none keeps leadership. Then it must not go round for the whole shutdown. */
+    static final int MAX_REPEATS = 3;
+
     private Handover() {}
+
+    /** For a stopping instance, which runs no jobs: its first handover may have failed, or it may be elected afterwards. */
+    static Mono<Void> repeatWhile(BooleanSupplier leads, Mono<Void> handover) {
+        return Flux.interval(PAUSE)
+                .onBackpressureDrop()
+                .filter(tick -> leads.getAsBoolean())
+                .take(MAX_REPEATS)
+                .concatMap(tick -> handover, 0)
+                .then();
+    }
 
     /** To the voter that has the most of the log. Completes empty if there is none that could lead. */
     static Mono<Leadership> toBestVoter(RaftNode<?, ?> node) {

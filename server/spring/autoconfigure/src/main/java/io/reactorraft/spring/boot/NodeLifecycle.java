@@ -69,7 +69,11 @@ final class NodeLifecycle implements SmartLifecycle {
                 .onErrorComplete()
                 .then();
         shutdown.beforeNodeStops(leaving::awaitLastCalls);
-        leaving.begin(handover)
+        Mono<Void> repeats = Handover.repeatWhile(
+                        () -> node.status().leadership().leading(), handover)
+                .takeUntilOther(node.closed().onErrorComplete());
+        leaving.begin(handover.doOnSuccess(first -> repeats.subscribe(
+                        nothing -> {}, failed -> LOG.warn("Leadership is handed over when the node stops", failed))))
                 .onErrorComplete() // is logged there
                 .doFinally(signal -> callback.run())
                 .subscribe();
