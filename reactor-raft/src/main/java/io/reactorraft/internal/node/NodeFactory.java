@@ -1,7 +1,6 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.RaftNode;
-import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
@@ -13,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
-/** Makes the node that a {@link RaftNodeBuilder} describes, on real threads. */
+/** Makes the node that a {@code RaftNodeBuilder} describes, on real threads. */
 public final class NodeFactory {
     private NodeFactory() {}
 
