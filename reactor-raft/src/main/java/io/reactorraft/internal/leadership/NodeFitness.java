@@ -146,7 +146,10 @@ public final class NodeFitness {
                 + ". Clients may have been told that the command succeeded, and later results and reads may rest on it."
                 + " Check what depends on the command, and then restart this member to clear the alarm";
         LOG.error("{}: {}", node.settings().logPrefix(), message);
-        undone = new Alarm(Alarm.Kind.WRITE_UNDONE, message);
+        Alarm raised = new Alarm(Alarm.Kind.WRITE_UNDONE, message);
+        undone = raised;
+        alarms = Stream.concat(alarms.stream().filter(each -> each.kind() != raised.kind()), Stream.of(raised))
+                .toList(); // at once: the process may not live until the next tick
     }
 
     /** Also while the node starts, and cannot tell the rest yet. */

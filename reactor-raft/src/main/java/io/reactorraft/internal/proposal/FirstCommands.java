@@ -82,9 +82,14 @@ final class FirstCommands {
         }
         return switch (says(peer)) {
             case STATE_MACHINE_PRESENT -> false;
-            case STATE_MACHINE_NOT_SAID -> applied.get().program().isFirst();
+            case STATE_MACHINE_NOT_SAID -> applied.get().program().isFirst() || hasParts();
             case STATE_MACHINE_NONE, UNRECOGNIZED -> true;
         };
+    }
+
+    /** Then no member is of a release that does not say it, so a silent one was only not heard from. */
+    private boolean hasParts() {
+        return applied.get().parts().values().stream().anyMatch(version -> version > 0);
     }
 
     private static StateMachineKind says(@Nullable PeerStatus peer) {

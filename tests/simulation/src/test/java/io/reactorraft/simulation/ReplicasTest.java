@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas stay alike through commands that fail, {@code skip} and upgrades, and the simulation notices when they do not. */
 @Tag("campaign")
@@ -31,6 +32,15 @@ class ReplicasTest {
 
         assertThat(ReplicaRun.run(2, story::add)).isEqualTo(ReplicaRun.run(2, null));
         assertThat(story).anyMatch(line -> line.contains("has committed a skip"));
+    }
+
+    /** A member that ends right after it has undone a write, and a first command while a member without a state machine is cut off. */
+    @ParameterizedTest
+    @ValueSource(strings = {"11532", "11626"})
+    void aSeedThatOnceFailedIsClean(String seed) {
+        run("replicas", "--seeds", seed); // one seed reaches too little for the exit code 0
+
+        assertThat(out.toString()).containsPattern("seeds 1, events \\d+, violations 0");
     }
 
     @ParameterizedTest
