@@ -105,10 +105,10 @@ public interface StateMachine<C, R> {
     }
 
     /**
-     * Whether this is the program's first state machine: all versions before only elected a leader. Answer true then. A group without any
-     * command so far takes none until every member has said that it has a state machine. Otherwise the leader assumes that of a member which
-     * does not say it: one of release 0.1 or 0.2, or, in a group without parts, one that the leader has not reached since its own start. Such
-     * a member would pass over commands.
+     * Whether this is the program's first state machine: all versions before only elected a leader. Answer true if members may still run
+     * such a version with commit {@code 20b1e42} or {@code df2b4c16} of this library. These skip commands, and do not say that they have no
+     * state machine. So a group without any command so far then takes none until all of them have been restarted. Later releases say it,
+     * and need no answer here.
      */
     default boolean isFirstStateMachine() {
         return false;

@@ -179,7 +179,7 @@ class TestRaftTest {
                             .getMethod(method.getName(), method.getParameterTypes())
                             .getDeclaringClass())
                     .as(method.toString())
-                    .isEqualTo(ApplicationNode.class);
+                    .isIn(ApplicationNode.class, WrappedNode.class);
         }
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The file that version 1 wrote: every later version must read it, and this one must still write it. */
 class SnapshotGoldenTest {
-    private static final String GOLDEN = "/io/reactorraft/wal/golden-1.snapshot";
+    private static final String GOLDEN = "golden-1.snapshot";
     private static final List<String> BUFFERS = List.of("one", "", "a longer buffer, with some more in it");
     private static final Owner OWNER = new Owner("c1", "n1", ByteString.copyFromUtf8("sixteen bytes id"));
     private static final SnapshotMetadata METADATA = SnapshotMetadata.newBuilder()
@@ -75,7 +75,8 @@ class SnapshotGoldenTest {
     }
 
     private static byte[] golden() throws IOException {
-        try (InputStream file = Objects.requireNonNull(SnapshotGoldenTest.class.getResourceAsStream(GOLDEN))) {
+        try (InputStream file =
+                Objects.requireNonNull(SnapshotGoldenTest.class.getResourceAsStream("/io/reactorraft/wal/" + GOLDEN))) {
             return file.readAllBytes();
         }
     }
