@@ -121,6 +121,9 @@ final class Skipping {
         long undone = EntryApplication.undone(entry);
         boolean isNews = undone <= lastIndexAtStart && entry.getIndex() > lastIndexAtStart;
         if (undone > state.index() && (!isNews || hadHalted(entry))) {
+            if (undone <= lastIndexAtStart && !hadHalted(entry) && !rewind.isWithout(undone)) {
+                applier.listener().undid(undone, false); // the process before may have ended before it came to the UNDO
+            }
             rewind.leaveOut(undone);
         }
     }

@@ -25,11 +25,33 @@ final class FirstCommands {
     private final NodeContext node;
     private final MemberDirectory members;
     private final Supplier<AppliedView> applied;
+    private final Map<String, StateMachineKind> lastSaid = new HashMap<>();
 
     FirstCommands(NodeContext node, MemberDirectory members, Supplier<AppliedView> applied) {
         this.node = node;
         this.members = members;
         this.applied = applied;
+    }
+
+    /** Once a tick, also on a follower: a transport forgets what a member has said once the member cannot be reached. */
+    void listen() {
+        AppliedView now = applied.get();
+        if (now.hasCommands() || now.program().isElectionOnly()) {
+            return;
+        }
+        Map<String, PeerStatus> known = known();
+        lastSaid.keySet().retainAll(known.keySet());
+        known.values().stream()
+                .filter(FirstCommands::hasAnswered)
+                .forEach(peer -> lastSaid.put(peer.peerId(), says(peer)));
+    }
+
+    /** A transport may answer probes without a standing. An empty standing is that of a member that still starts. */
+    private static boolean hasAnswered(PeerStatus peer) {
+        Standing standing = peer.standing();
+        return standing == null
+                ? peer.reachable() && peer.roundTrip() != null
+                : standing.getRulesVersion() > 0 || !standing.getRole().isEmpty();
     }
 
     /** Why no command may be appended here, or handed to this leader; null if it may. */
@@ -77,19 +99,18 @@ final class FirstCommands {
 
     /** A transport that does not tell where its peers stand keeps nothing back. */
     private boolean mayLackOne(@Nullable PeerStatus peer) {
-        if (peer == null || (peer.reachable() && peer.standing() == null)) {
+        if (peer == null) {
             return false;
         }
-        return switch (says(peer)) {
+        StateMachineKind said = hasAnswered(peer) ? says(peer) : lastSaid.get(peer.peerId());
+        if (said == null) { // nothing was heard of it since this node started
+            return !peer.reachable() || peer.standing() != null;
+        }
+        return switch (said) {
             case STATE_MACHINE_PRESENT -> false;
-            case STATE_MACHINE_NOT_SAID -> applied.get().program().isFirst() || hasParts();
+            case STATE_MACHINE_NOT_SAID -> applied.get().program().isFirst();
             case STATE_MACHINE_NONE, UNRECOGNIZED -> true;
         };
-    }
-
-    /** Then no member is of a release that does not say it, so a silent one was only not heard from. */
-    private boolean hasParts() {
-        return applied.get().parts().values().stream().anyMatch(version -> version > 0);
     }
 
     private static StateMachineKind says(@Nullable PeerStatus peer) {

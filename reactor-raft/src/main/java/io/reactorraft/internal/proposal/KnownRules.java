@@ -8,6 +8,7 @@ import io.reactorraft.proto.Part;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ public final class KnownRules {
         if (known <= inForce) {
             return inForce; // as always, unless members are being upgraded: nobody need be asked
         }
-        return Math.max(inForce, Math.min(known, leastOfOthers(Standing::getRulesVersion, 0)));
+        return Math.max(inForce, Math.min(known, leastOfOthers(Standing::getRulesVersion, id -> 0)));
     }
 
     /** Parts that every member knows, in the latest version that all know, if that is not in force yet. */
@@ -57,7 +58,7 @@ public final class KnownRules {
         for (Part own : applied.get().program().parts()) {
             int now = inForce.getOrDefault(own.getName(), 0);
             if (own.getVersion() > now) { // only then need anybody be asked
-                int ofOthers = leastOfOthers(each -> versionOf(own.getName(), each.getPartsList()), 0);
+                int ofOthers = leastOfOthers(each -> versionOf(own.getName(), each.getPartsList()), id -> 0);
                 int known = Math.min(own.getVersion(), ofOthers);
                 if (known > now) {
                     news.add(own.toBuilder().setVersion(known).build());
@@ -112,22 +113,27 @@ public final class KnownRules {
 
     /** Whether every member knows {@code TIME} entries. A member of commit {@code 20b1e42} would halt in front of them. */
     boolean setsTimeBack() {
-        return leastOfOthers(Standing::getRuntimeVersion, 0) >= SETS_TIME_BACK;
+        return leastOfOthers(Standing::getRuntimeVersion, id -> 0) >= SETS_TIME_BACK;
     }
 
     /** Whether every member knows commands whose effect stands without a result. Others would halt in front of them. */
     boolean letsCommandsStand() {
-        return leastOfOthers(Standing::getRuntimeVersion, 0) >= UNDOES;
+        return leastOfOthers(Standing::getRuntimeVersion, id -> 0) >= UNDOES;
     }
 
     /**
      * Whether every member knows {@code UNDO}. Nobody can ask a member that is away, so what the group noted counts for it: it has parts,
-     * or takes commands, only since all members knew these rules.
+     * or takes commands, only since all members knew these rules. A member that the operator names as absent may have applied the
+     * entry, and needs the {@code UNDO} in any case. If its release is too old for that, it halts until it is upgraded.
      */
-    boolean undoes() {
+    boolean undoes(Collection<String> namedAbsent) {
         boolean wasAgreed = applied.get().takesCommands()
                 || applied.get().parts().values().stream().anyMatch(version -> version > 0);
-        return leastOfOthers(Standing::getRuntimeVersion, wasAgreed ? UNDOES : 0) >= UNDOES;
+        ToIntFunction<Standing> said =
+                standing -> wasAgreed && standing.getRole().isEmpty()
+                        ? UNDOES
+                        : standing.getRuntimeVersion(); // without a role it still starts
+        return leastOfOthers(said, id -> wasAgreed || namedAbsent.contains(id) ? UNDOES : 0) >= UNDOES;
     }
 
     /** What the members say that can be reached. */
@@ -143,11 +149,11 @@ public final class KnownRules {
     }
 
     /** The lowest version that another member says it knows. */
-    private int leastOfOthers(ToIntFunction<Standing> version, int ifUntold) {
+    private int leastOfOthers(ToIntFunction<Standing> version, ToIntFunction<String> ifUntold) {
         Map<String, Integer> told = told(version);
         return members.roster().members().keySet().stream()
                 .filter(id -> !id.equals(node.settings().id()))
-                .mapToInt(id -> told.getOrDefault(id, ifUntold))
+                .mapToInt(id -> told.getOrDefault(id, ifUntold.applyAsInt(id)))
                 .min()
                 .orElse(Integer.MAX_VALUE);
     }

@@ -208,7 +208,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     private ByteString stamped(Payload proposed) {
         Payload draft = proposed;
-        if (proposed.getKind() == Payload.Kind.SKIP && rules.undoes()) {
+        if (proposed.getKind() == Payload.Kind.SKIP && rules.undoes(proposed.getAbsentList())) {
             draft = proposed.toBuilder()
                     .setKind(Payload.Kind.UNDO)
                     .clearHalted()
@@ -265,7 +265,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     private @Nullable RaftException objectionToSkip(Payload skip) {
         RaftException objection = skips.objection(skip, halt, node.nanoTime() - haltedNanos);
-        return objection != null || wayBack == null || !rules.undoes()
+        return objection != null || wayBack == null || !rules.undoes(skip.getAbsentList())
                 ? objection
                 : skips.objectionToUndo(skip, wayBack);
     }
@@ -351,6 +351,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     /** Once a tick: parked proposals are tried again, late ones told. */
     public void tick() {
+        firstCommands.listen();
         long now = node.nanoTime();
         appended.tick(now);
         forwarded.forEach(proposal -> proposal.failIfLate(now));

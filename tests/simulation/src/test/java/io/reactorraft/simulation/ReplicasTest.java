@@ -34,9 +34,12 @@ class ReplicasTest {
         assertThat(story).anyMatch(line -> line.contains("has committed a skip"));
     }
 
-    /** A member that ends right after it has undone a write, and a first command while a member without a state machine is cut off. */
+    /**
+     * A member ends right after it has undone a write. The first command comes while a member without a state machine is cut off. A skip
+     * names a voter before the group has noted that all members can undo.
+     */
     @ParameterizedTest
-    @ValueSource(strings = {"11532", "11626"})
+    @ValueSource(strings = {"11532", "11626", "21537", "30530", "30808"})
     void aSeedThatOnceFailedIsClean(String seed) {
         run("replicas", "--seeds", seed); // one seed reaches too little for the exit code 0
 

@@ -76,7 +76,20 @@ final class ProbingTransport implements Transport {
 
     @Override
     public List<PeerStatus> status(String groupId) {
+        for (PeerStatus now : transport.status(groupId)) {
+            known.computeIfPresent(now.peerId(), (id, last) -> hasRestarted(last, now) ? unreachable(id, null) : last);
+        }
         return List.copyOf(known.values());
+    }
+
+    /** Its connection broke then, and a real transport forgets the answers that came over it. */
+    private static boolean hasRestarted(PeerStatus last, PeerStatus now) {
+        Standing before = last.standing();
+        Standing after = now.standing();
+        return last.reachable()
+                && before != null
+                && after != null
+                && !before.getRunId().equals(after.getRunId());
     }
 
     @Override
