@@ -125,7 +125,7 @@ class RaftCoordinationAutoConfigurationTest {
             Mono.fromFuture(server.granted).block(SOON);
             context.close();
             assertThat(server.seen).containsExactly("has its lock: true", "gets another: true");
-            assertThatExceptionOfType(RaftException.Stopped.class)
+            assertThatExceptionOfType(RaftException.OutcomeUnknown.class) // the work had begun
                     .isThrownBy(() -> Mono.fromFuture(server.work).block(SOON));
         });
     }
