@@ -145,7 +145,7 @@ final class Ending {
                 .toList();
         if (!revoked.isEmpty()) {
             group.count(Reached.ACKNOWLEDGEMENT_UNDONE);
-            if (group.replicas().stream().noneMatch(Replica::hasToldOfUndoneWrite)) {
+            if (group.replicas().stream().noneMatch(each -> each.hasToldOfUndoneWrite() || each.wasReplaced())) {
                 world.violation("lost in silence: " + revoked.get(0) + ", and no member has raised an alarm");
             }
         }

@@ -23,6 +23,7 @@ final class Operator {
     private final SimulatedWorld world;
     private final Absences absences;
     private final Map<String, Halt> halts = new HashMap<>();
+    private final Map<String, Integer> restartsAt = new HashMap<>();
     private boolean skips = true;
     private boolean namesAbsentVoters;
     private boolean restarts = true;
@@ -82,7 +83,8 @@ final class Operator {
         Halt halt = halts.get(replica.id());
         if (halt == null || halt.index != index) {
             world.tell(replica.id(), () -> "shows " + alarm);
-            halts.put(replica.id(), new Halt(index, world.now(), 0));
+            halts.put(
+                    replica.id(), new Halt(index, world.now(), restartsAt.getOrDefault(replica.id() + " " + index, 0)));
         } else if (restarts && world.now() - halt.sinceNanos > PATIENCE_NANOS) {
             restart(replica, halt);
         } else if (skips && world.percent(40)) {
@@ -94,6 +96,8 @@ final class Operator {
     private void restart(Replica replica, Halt halt) {
         world.tell("operator", () -> "restarts " + replica.id() + ", which stays halted at index " + halt.index);
         halts.put(replica.id(), new Halt(halt.index, world.now(), halt.restarts + 1));
+        restartsAt.merge(
+                replica.id() + " " + halt.index, 1, Integer::sum); // on its way back it may halt at other entries
         if (group.log().undoneAt(halt.index) == CommittedLog.NEVER) {
             group.count(Reached.CORRECTED_RESTART);
             replica.restartCorrected(halt.index);

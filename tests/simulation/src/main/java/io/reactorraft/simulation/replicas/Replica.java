@@ -28,6 +28,7 @@ final class Replica {
     private SimulatedHost host;
     private boolean isFounder = true;
     private boolean isBeingReplaced;
+    private boolean wasReplaced;
     private @Nullable RaftNode<?, ?> node;
     private boolean hasEnded;
     private boolean hasToldOfUndoneWrite;
@@ -74,6 +75,11 @@ final class Replica {
     boolean hasToldOfUndoneWrite() {
         return hasToldOfUndoneWrite
                 || (node != null && node.status().alarms().stream().anyMatch(Replica::tellsOfUndoneWrite));
+    }
+
+    /** Whether the operator has thrown its disk away, and with it all that it knew of its acknowledgements. */
+    boolean wasReplaced() {
+        return wasReplaced;
     }
 
     static boolean tellsOfUndoneWrite(Alarm alarm) {
@@ -167,6 +173,7 @@ final class Replica {
     /** Starts it on an empty disk, from which it joins the group. */
     void startEmpty() {
         crash();
+        wasReplaced = true;
         host = world.newHost(id());
         snapshotWithoutApplication = 0;
         isFounder = false;
