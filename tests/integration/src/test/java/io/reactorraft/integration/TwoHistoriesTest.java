@@ -88,10 +88,12 @@ class TwoHistoriesTest {
 
     /** It has committed one key that the others lack, and they have another one. */
     private void assertIsApart(ServerCluster cluster, String id, String its, String theirs) throws IOException {
+        cluster.await("alarm of " + id, ServerCluster.SOON, () -> raises(cluster, id, "two-histories"));
+        cluster.await(
+                "alarm of the leader", // the member's higher term may have brought another one
+                ServerCluster.SOON,
+                () -> raises(cluster, leader(cluster), "two-histories"));
         String leader = leader(cluster);
-        for (String each : List.of(id, leader)) {
-            cluster.await("alarm of " + each, ServerCluster.SOON, () -> raises(cluster, each, "two-histories"));
-        }
         assertThat(cluster.check(leader)).contains("'" + id + "'");
         for (String consistency : List.of("linearizable", "lease", "stale")) {
             ServerCluster.Answer refused = cluster.get(id, "/v1/kv/" + its + "?consistency=" + consistency);
