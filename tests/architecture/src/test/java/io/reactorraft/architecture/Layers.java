@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /** The rules on layers, and on what stays internal. {@link HouseRulesTest} holds the code to them. */
 final class Layers {
     private static final String RUNTIME = "io.reactorraft.internal.";
+    private static final String SERVER = "io.reactorraft.server";
 
     /** The packages of the runtime, the lowest first. Each may use those before it. */
     static final List<String> OF_THE_RUNTIME = List.of(
@@ -61,11 +62,18 @@ final class Layers {
             .resideInAPackage(RUNTIME + ".")
             .because("the API's package holds the API alone");
 
+    /**
+     * The top packages of the API and of the server wire those below them, which use their types in turn. {@code ServedState} has a factory
+     * of the state that implements it.
+     */
     static final ArchRule PACKAGES_HAVE_NO_CYCLE = slices().matching("io.(**)")
             .should()
             .beFreeOfCycles()
             .ignoreDependency(OF_THE_TEST_KIT, DescribedPredicate.alwaysTrue())
-            .ignoreDependency(resideInAPackage("io.reactorraft"), resideInAPackage(RUNTIME + "."));
+            .ignoreDependency(resideInAPackage("io.reactorraft"), resideInAPackage(RUNTIME + "."))
+            .ignoreDependency(resideInAPackage(SERVER), resideInAPackage(SERVER + ".."))
+            .ignoreDependency(
+                    JavaClass.Predicates.simpleName("ServedState"), resideInAPackage("io.reactorraft.coordination"));
 
     static final ArchRule NO_SIGNATURE_SHOWS_AN_INTERNAL_TYPE = noClasses()
             .that()
