@@ -36,10 +36,12 @@
     <module>server/micrometer</module>
     <module>server/coordination</module>
     <module>server/coordination/suites</module>
+    <module>server/client</module>
     <module>server/raft-server</module>
     <module>server/spring</module>
     <module>server/spring/autoconfigure</module>
     <module>server/spring/starter</module>
+    <module>server/spring/starter-client</module>
     <module>server/spring/starter-test</module>
     <module>server/examples</module>
     <module>server/examples/hello-leadership</module>
@@ -195,6 +197,11 @@
       </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -206,6 +213,11 @@
       <dependency>
         <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-spring-boot-starter-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -50,6 +50,11 @@
       </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -61,6 +66,11 @@
       <dependency>
         <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-spring-boot-starter-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
