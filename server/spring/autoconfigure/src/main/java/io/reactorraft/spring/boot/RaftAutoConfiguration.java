@@ -9,6 +9,8 @@ import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.form.Form;
+import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import java.time.Duration;
 import java.util.List;
@@ -125,8 +127,13 @@ public class RaftAutoConfiguration {
     }
 
     @Bean
-    Shutdown raftShutdown(ConfigurableApplicationContext context) {
-        return new Shutdown(context::isClosed);
+    Shutdown raftShutdown(ConfigurableApplicationContext context, RaftConfig config) {
+        return new Shutdown(context::isClosed, config.stopGrace());
+    }
+
+    @Bean
+    Instance raftInstance(RaftNode<?, ?> node, Environment environment, ConfigurableListableBeanFactory beans) {
+        return new Instance(Form.of(environment, beans), node::id);
     }
 
     @Bean

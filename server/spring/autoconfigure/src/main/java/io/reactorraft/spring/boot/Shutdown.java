@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -14,11 +15,18 @@ final class Shutdown {
     private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
     private final BooleanSupplier isContextClosing;
+    private final Duration grace;
     private final List<Supplier<Mono<Void>>> lastWork = new CopyOnWriteArrayList<>();
     private volatile boolean begun;
 
-    Shutdown(BooleanSupplier isContextClosing) {
+    Shutdown(BooleanSupplier isContextClosing, Duration grace) {
         this.isContextClosing = isContextClosing;
+        this.grace = grace;
+    }
+
+    /** How long the last work may take. */
+    Duration grace() {
+        return grace;
     }
 
     /** True from the first moment of the context's {@code close()}, before any listener or bean hears of it. */

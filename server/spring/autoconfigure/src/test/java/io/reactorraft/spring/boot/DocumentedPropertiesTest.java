@@ -6,15 +6,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
-/** The page about Spring Boot has the properties that the metadata has, with the same defaults and descriptions. */
+/** The pages have each property of the metadata once, with the same defaults and descriptions. */
 class DocumentedPropertiesTest {
-    private static final Path PAGE = Path.of("../../docs/embedding/spring-boot.md");
+    private static final Path PAGES = Path.of("../../docs/embedding");
     private static final String METADATA = "META-INF/spring-configuration-metadata.json";
 
     private static String row(JsonNode property) {
@@ -34,9 +36,14 @@ class DocumentedPropertiesTest {
                 .filter(property -> property.path("name").asText().startsWith("reactor-raft."))
                 .map(DocumentedPropertiesTest::row)
                 .toList();
-        List<String> shown = Files.readAllLines(PAGE).stream()
-                .filter(line -> line.startsWith("| `reactor-raft."))
-                .toList();
+        List<String> shown = new ArrayList<>();
+        try (DirectoryStream<Path> pages = Files.newDirectoryStream(PAGES, "*.md")) {
+            for (Path page : pages) {
+                Files.readAllLines(page).stream()
+                        .filter(line -> line.startsWith("| `reactor-raft."))
+                        .forEach(shown::add);
+            }
+        }
         assertThat(known).hasSizeGreaterThan(30);
         assertThat(shown).containsExactlyInAnyOrderElementsOf(known);
     }

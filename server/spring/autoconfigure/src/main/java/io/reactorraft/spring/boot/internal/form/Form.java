@@ -1,0 +1,49 @@
+package io.reactorraft.spring.boot.internal.form;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/** Where the group of an application is, and how the group finds its members. */
+public enum Form {
+    /** Each instance is a member with an id and a data directory that outlive a restart. */
+    FIXED,
+    /** The instances find each other, and keep no data. */
+    DISCOVERY,
+    /** A group of one, without port or directory. */
+    STANDALONE,
+    /** The instance has no node, and is a client of {@code raft-server}. */
+    SERVERS;
+
+    public static final String STANDALONE_PROPERTY = "reactor-raft.standalone";
+    public static final String SERVERS_PROPERTY = "reactor-raft.servers";
+    public static final String DISCOVERY_PROPERTY = "reactor-raft.discovery.name";
+
+    /** The node of {@code @AutoConfigureTestRaft}, which also takes the place of servers. */
+    private static final String TEST_NODE = "testRaftNode";
+
+    /**
+     * Makes no bean. A group of one wins over the other forms, so that a laptop needs one property beside those of production.
+     *
+     * @param beans null: only the properties count
+     */
+    public static Form of(Environment environment, @Nullable ListableBeanFactory beans) {
+        Binder properties = Binder.get(environment);
+        if (properties.bind(STANDALONE_PROPERTY, Boolean.class).orElse(false)) {
+            return STANDALONE;
+        }
+        List<String> servers =
+                properties.bind(SERVERS_PROPERTY, Bindable.listOf(String.class)).orElse(List.of());
+        if (servers.stream().anyMatch(StringUtils::hasText)) {
+            return beans != null && beans.containsBeanDefinition(TEST_NODE) ? STANDALONE : SERVERS;
+        }
+        return StringUtils.hasText(
+                        properties.bind(DISCOVERY_PROPERTY, String.class).orElse(""))
+                ? DISCOVERY
+                : FIXED;
+    }
+}
