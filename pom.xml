@@ -34,6 +34,7 @@
     <module>reactor-raft/embedded</module>
     <module>reactor-raft/bom</module>
     <module>server/micrometer</module>
+    <module>server/coordination/marker</module>
     <module>server/coordination</module>
     <module>server/coordination/suites</module>
     <module>server/client</module>
@@ -193,6 +194,11 @@
       <dependency>
         <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-coordination</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-coordination-marker</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

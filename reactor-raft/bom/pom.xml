@@ -50,6 +50,11 @@
       </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-coordination-marker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-client</artifactId>
         <version>${project.version}</version>
       </dependency>

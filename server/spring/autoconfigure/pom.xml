@@ -33,6 +33,17 @@
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-embedded</artifactId>
     </dependency>
+    <!-- Without the marker, which stands for an application's own dependency on the library. -->
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-coordination</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.reactorraft</groupId>
+          <artifactId>reactor-raft-coordination-marker</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
@@ -46,7 +57,7 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-coordination</artifactId>
+      <artifactId>reactor-raft-client</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -169,6 +180,27 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-coordination-marker</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Jobs that are suspend functions. -->
+    <dependency>
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-stdlib</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-reflect</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlinx</groupId>
+      <artifactId>kotlinx-coroutines-reactor</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

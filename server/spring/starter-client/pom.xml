@@ -31,6 +31,12 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-client</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.reactorraft</groupId>
+          <artifactId>reactor-raft-coordination-marker</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -37,17 +37,17 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-coordination</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-coordination-marker</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -39,11 +39,6 @@
     </dependency>
 
     <dependency>
-      <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-coordination</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
       <scope>test</scope>

@@ -44,6 +44,7 @@ class StarterTest {
     void start() throws IOException {
         application = new SpringApplicationBuilder(SumApplication.class)
                 .run(
+                        "--reactor-raft.jobs.memory=true",
                         "--reactor-raft.id=n1",
                         "--reactor-raft.members=n1=127.0.0.1:" + freePort(),
                         "--reactor-raft.data-dir=" + directory.resolve("n1"),
