@@ -1,3 +1,15 @@
+server:
+  shutdown: graceful
+management:
+  endpoint:
+    health:
+      probes.enabled: true
+      show-details: always
+    raft.access: read-only
+  endpoints.web.exposure.include: health,raft
+---
+# Three fixed members on one machine, each started with its id.
+spring.config.activate.on-profile: "!discovery"
 reactor-raft:
   cluster-id: webflux-leadership
   members: n1=localhost:7001,n2=localhost:7002,n3=localhost:7003
@@ -6,5 +18,12 @@ reactor-raft:
     http: http://localhost:${server.port}
 server:
   port: ${port-of.${reactor-raft.id}}
-  shutdown: graceful
 port-of: { n1: 8081, n2: 8082, n3: 8083 }
+---
+# Any number of instances that find each other by a DNS name, as in the folder deploy.
+spring.config.activate.on-profile: discovery
+reactor-raft:
+  discovery:
+    name: leadership-raft
+    # The counter lasts as long as one instance does.
+    state-may-be-lost: true
