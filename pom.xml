@@ -820,6 +820,13 @@
       </properties>
     </profile>
     <profile>
+      <!-- Builds the other systems that the benchmarks compare with. -->
+      <id>peers</id>
+      <modules>
+        <module>tests/benchmarks/peers</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Runs the tests with the tag "campaign", and no others. -->
       <id>campaigns</id>
       <properties>

@@ -1,5 +1,9 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.benchmarks.load.Pause;
+import io.reactorraft.benchmarks.processes.LogTail;
+import io.reactorraft.benchmarks.processes.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.compare.CompareCommand;
+import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.PrintStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,6 +26,7 @@ public final class BenchmarksMain {
     /** The whole command line, results and progress going where the caller wants them. */
     static CommandLine commandLine(PrintStream out, PrintStream progress) {
         CommandLine line = new CommandLine(new BenchmarksMain());
+        line.addSubcommand(new CompareCommand(out, progress));
         line.addSubcommand(new ClusterCommand(out, progress));
         line.addSubcommand(new FailoverCommand(out));
         line.addSubcommand(new JmhCommand());
@@ -32,6 +35,7 @@ public final class BenchmarksMain {
         line.addSubcommand(new WatchersCommand(out));
         line.addSubcommand(new CoordinationCommand(out));
         line.addSubcommand(new NodeCommand());
+        line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setExecutionExceptionHandler((failure, command, parsed) -> {
             if (failure instanceof BenchmarkException) {
                 progress.println("benchmarks: " + failure.getMessage());

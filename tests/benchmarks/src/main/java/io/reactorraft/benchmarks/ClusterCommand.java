@@ -1,15 +1,15 @@
 package io.reactorraft.benchmarks;
 
-import java.io.IOException;
+import io.reactorraft.benchmarks.accounts.DiskMood;
+import io.reactorraft.benchmarks.load.ResultLine;
+import io.reactorraft.benchmarks.processes.RunScope;
+import io.reactorraft.benchmarks.results.ResultTable;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,8 +24,7 @@ import picocli.CommandLine.Option;
             "",
             "A closed loop in the leader's process keeps so many operations in flight; an operation is complete when it "
                     + "is committed and applied there. Disks are synced. For each level there is one line of key=value "
-                    + "pairs, and at the end a table. Several peers take turns, each on a fresh cluster, "
-                    + "so that their ratios come from one run.",
+                    + "pairs, and at the end a table.",
             ""
         })
 final class ClusterCommand implements Callable<Integer> {
@@ -52,7 +51,7 @@ final class ClusterCommand implements Callable<Integer> {
             names = "--on",
             paramLabel = "leader|follower",
             defaultValue = "leader",
-            description = "Where the load begins; other peers load their leader (default: ${DEFAULT-VALUE}).")
+            description = "Where the load begins (default: ${DEFAULT-VALUE}).")
     private String place = "";
 
     @Option(
@@ -80,11 +79,9 @@ final class ClusterCommand implements Callable<Integer> {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Turns of each peer; the table shows their medians (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Fresh clusters, one after the other; the table shows their medians (default: ${DEFAULT-VALUE}).")
     private int rounds;
-
-    @Option(names = "--svg", paramLabel = "FILE", description = "Also draws the table into this file.")
-    private @Nullable Path svg;
 
     private final PrintStream out;
     private final PrintStream progress;
@@ -95,31 +92,22 @@ final class ClusterCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException, IOException {
+    public Integer call() throws InterruptedException {
         LoadShape shape = validated();
         List<ResultLine> measured = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
-            for (String peer : options.peers()) {
-                measured.addAll(sweep(peer, shape));
-            }
+            measured.addAll(sweep(shape));
         }
         List<ResultLine> lines = ResultTable.medians(measured);
         out.println();
         out.println(ResultTable.of(lines));
-        ResultTable.ratios(lines).forEach(out::println);
         ResultTable.remarks(measured).forEach(remark -> out.println("note: " + remark));
-        if (svg != null) {
-            Files.writeString(svg, ResultPicture.of(lines));
-        }
         return 0;
     }
 
     private LoadShape validated() {
         options.validate();
         options.require(rounds >= 1 && rounds <= 99, "--rounds must be 1 to 99, got " + rounds);
-        options.require(
-                svg == null || Files.isDirectory(svg.toAbsolutePath().resolveSibling(".")),
-                "--svg " + svg + " is in no folder");
         for (int level : levels) {
             options.require(
                     level >= 1 && level <= ClusterOptions.MAX_IN_FLIGHT,
@@ -138,14 +126,9 @@ final class ClusterCommand implements Callable<Integer> {
     }
 
     /** All levels on one fresh cluster, warmed up once. */
-    private List<ResultLine> sweep(String peer, LoadShape shape) throws InterruptedException {
+    private List<ResultLine> sweep(LoadShape shape) throws InterruptedException {
         try (RunScope scope = new RunScope()) {
             ClusterPlan plan = options.plan(scope);
-            if (!peer.equals(ClusterRun.PEER)) {
-                return options.yardstick().levels(peer, levels, shape, plan, scope).stream()
-                        .map(this::told)
-                        .toList();
-            }
             ClusterRun run = run(shape, plan, scope);
             List<ResultLine> lines = new ArrayList<>();
             for (int level : levels) {

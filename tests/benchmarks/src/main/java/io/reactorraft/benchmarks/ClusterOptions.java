@@ -1,10 +1,10 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.processes.RunDirectory;
+import io.reactorraft.benchmarks.processes.RunScope;
 import io.reactorraft.testkit.FreePorts;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,20 +24,6 @@ final class ClusterOptions {
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
-
-    @Option(
-            names = "--peer",
-            split = ",",
-            paramLabel = "NAME",
-            defaultValue = ClusterRun.PEER,
-            description = "Systems to measure, in turn: ${DEFAULT-VALUE}, or others of --yardstick.")
-    private String[] peers = {};
-
-    @Option(
-            names = "--yardstick",
-            paramLabel = "DIR",
-            description = "A built copy of the yardstick; see performance.md.")
-    private @Nullable Path yardstick;
 
     @Option(
             names = "--nodes",
@@ -61,10 +47,7 @@ final class ClusterOptions {
                     + "which disk is measured.")
     private Path dir = Path.of("");
 
-    @Option(
-            names = "--jvm",
-            paramLabel = "FLAG",
-            description = "One more JVM flag for the nodes of all systems; may be repeated.")
+    @Option(names = "--jvm", paramLabel = "FLAG", description = "One more JVM flag for the nodes; may be repeated.")
     private String[] jvm = {};
 
     @Option(names = "--leases", description = "The group has lease reads.")
@@ -77,13 +60,6 @@ final class ClusterOptions {
     void validate() {
         require(nodes >= 1 && nodes <= MAX_NODES, "--nodes must be 1 to " + MAX_NODES + ", got " + nodes);
         require(size >= 1 && size <= MAX_SIZE, "--size must be 1 to " + MAX_SIZE + ", got " + size);
-        for (String peer : peers()) {
-            if (!peer.equals(ClusterRun.PEER)) {
-                require(yardstick != null, "--peer " + peer + " needs --yardstick, a built copy of the yardstick");
-                yardstick().require(peer);
-                require(String.join("", jvm).indexOf(',') < 0, "the yardstick cannot pass on a --jvm with a comma");
-            }
-        }
     }
 
     void require(boolean valid, String rule) {
@@ -92,11 +68,6 @@ final class ClusterOptions {
             throw new CommandLine.ParameterException(
                     command == null ? new CommandLine(this) : command.commandLine(), rule);
         }
-    }
-
-    /** In the order named, each once. */
-    Set<String> peers() {
-        return new LinkedHashSet<>(List.of(peers));
     }
 
     boolean leases() {
@@ -113,14 +84,6 @@ final class ClusterOptions {
 
     Path dir() {
         return dir;
-    }
-
-    Yardstick yardstick() {
-        Path directory = yardstick;
-        if (directory == null) {
-            throw new IllegalStateException("asked for a yardstick that was not given");
-        }
-        return new Yardstick(directory);
     }
 
     /** A cluster in a fresh folder, which goes when the scope ends. */

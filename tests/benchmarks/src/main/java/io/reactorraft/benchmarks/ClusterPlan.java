@@ -1,7 +1,7 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.processes.JavaCommand;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,21 +16,6 @@ import java.util.stream.IntStream;
  * @param leases whether the group has lease reads
  */
 record ClusterPlan(List<Integer> ports, Path directory, List<String> jvmFlags, int payloadBytes, boolean leases) {
-
-    /** As the yardstick gives its peers, so that memory and collector are the same for all. */
-    static final List<String> COMMON_FLAGS =
-            List.of("-Xms256m", "-Xmx1g", "-XX:+UseG1GC", "-XX:-UsePerfData", "-Djava.net.preferIPv4Stack=true");
-
-    /** What the log's memory mapping asks for; see the wal module. */
-    static final List<String> MAPPING_FLAGS = List.of(
-            "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-            "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
-            "-Dchronicle.analytics.disable=true",
-            "-Dchronicle.announcer.disable=true",
-            "-Dchronicle.disk.monitor.disable=true");
-
-    private static final int JDK_THAT_ASKS_FOR_NATIVE_ACCESS = 24;
 
     ClusterPlan {
         ports = List.copyOf(ports);
@@ -67,14 +52,7 @@ record ClusterPlan(List<Integer> ports, Path directory, List<String> jvmFlags, i
 
     /** The beginning of it: the program, and the flags that every node gets. */
     List<String> java() {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(COMMON_FLAGS);
-        command.addAll(MAPPING_FLAGS);
-        if (Runtime.version().feature() >= JDK_THAT_ASKS_FOR_NATIVE_ACCESS) {
-            command.add("--enable-native-access=ALL-UNNAMED");
-            command.add("--sun-misc-unsafe-memory-access=allow");
-        }
+        List<String> command = JavaCommand.withFlags();
         command.addAll(jvmFlags);
         return command;
     }

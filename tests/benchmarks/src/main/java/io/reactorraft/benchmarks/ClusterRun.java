@@ -1,5 +1,12 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.accounts.BlockDevice;
+import io.reactorraft.benchmarks.accounts.LevelMeasurement;
+import io.reactorraft.benchmarks.accounts.LinuxAccounts;
+import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.benchmarks.load.LoadDriver;
+import io.reactorraft.benchmarks.load.ResultLine;
+import io.reactorraft.benchmarks.processes.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.load.ResultLine;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.reactorraft.benchmarks;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
+import io.reactorraft.benchmarks.load.BenchmarkException;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Entry;
 import io.reactorraft.coordination.SharedMap;

@@ -1,6 +1,7 @@
 package io.reactorraft.benchmarks;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.benchmarks.load.BenchmarkException;
 import io.reactorraft.core.CoreConfig;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;

@@ -1,12 +1,12 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.load.ResultLine;
+import io.reactorraft.benchmarks.processes.RunScope;
+import io.reactorraft.benchmarks.results.ResultTable;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,8 +21,7 @@ import picocli.CommandLine.Option;
             "Kills the leader's process with SIGKILL, again and again, and prints the time to the next acknowledged write "
                     + "on a survivor.",
             "",
-            "After each kill the dead node is started again on its data, and the next kill waits until it has caught up; "
-                    + "peers of the yardstick begin with a fresh cluster each time.",
+            "After each kill the dead node is started again on its data, and the next kill waits until it has caught up.",
             ""
         })
 final class FailoverCommand implements Callable<Integer> {
@@ -56,19 +55,13 @@ final class FailoverCommand implements Callable<Integer> {
         options.validate();
         options.require(times >= 1 && times <= MAX_TIMES, "--times must be 1 to " + MAX_TIMES + ", got " + times);
         options.require(options.nodes() >= 3, "failover needs --nodes 3 or more, got " + options.nodes());
-        options.require(
-                !graceful || options.peers().equals(Set.of(ClusterRun.PEER)),
-                "--graceful is of " + ClusterRun.PEER + " alone");
-        Map<String, List<Double>> millis = new LinkedHashMap<>();
-        for (String peer : options.peers()) {
-            millis.put(peer, peer.equals(ClusterRun.PEER) ? ours() : theirs(peer));
-        }
+        String summary = summary(measure(), graceful);
         out.println();
-        millis.forEach((peer, each) -> out.println(peer + ": " + summary(each, graceful)));
+        out.println(ClusterRun.PEER + ": " + summary);
         return 0;
     }
 
-    private List<Double> ours() throws InterruptedException {
+    private List<Double> measure() throws InterruptedException {
         List<Double> millis = new ArrayList<>();
         try (RunScope scope = new RunScope()) {
             ClusterPlan plan = options.plan(scope);
@@ -86,20 +79,6 @@ final class FailoverCommand implements Callable<Integer> {
                         .with("variant", "-")
                         .with("jdk", Runtime.version().feature())
                         .with(graceful ? "handoverMs" : "failoverMs", millis.get(time - 1), 0));
-            }
-        }
-        return millis;
-    }
-
-    private List<Double> theirs(String peer) throws InterruptedException {
-        List<Double> millis = new ArrayList<>();
-        for (int time = 1; time <= times; time++) {
-            try (RunScope scope = new RunScope()) {
-                ResultLine line = options.yardstick()
-                        .failover(peer, options.plan(scope), scope)
-                        .with("rep", time);
-                out.println(line);
-                millis.add(line.number("failoverMs"));
             }
         }
         return millis;

@@ -1,5 +1,8 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.benchmarks.load.LoadDriver;
+import io.reactorraft.benchmarks.processes.NodeProcess;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

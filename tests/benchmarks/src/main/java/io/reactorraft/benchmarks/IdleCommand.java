@@ -1,5 +1,11 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.accounts.LinuxAccounts;
+import io.reactorraft.benchmarks.load.LoadDriver;
+import io.reactorraft.benchmarks.load.Pause;
+import io.reactorraft.benchmarks.load.ResultLine;
+import io.reactorraft.benchmarks.processes.NodeProcess;
+import io.reactorraft.benchmarks.processes.RunScope;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;

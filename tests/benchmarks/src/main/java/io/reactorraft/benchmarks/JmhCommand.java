@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.processes.JavaCommand;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.openjdk.jmh.runner.Runner;
@@ -36,7 +37,7 @@ final class JmhCommand implements Callable<Integer> {
     @Override
     public Integer call() throws RunnerException {
         ChainedOptionsBuilder options =
-                new OptionsBuilder().include(regex).jvmArgsAppend(ClusterPlan.MAPPING_FLAGS.toArray(String[]::new));
+                new OptionsBuilder().include(regex).jvmArgsAppend(JavaCommand.MAPPING_FLAGS.toArray(String[]::new));
         for (String profiler : profilers) {
             options.addProfiler(profiler);
         }

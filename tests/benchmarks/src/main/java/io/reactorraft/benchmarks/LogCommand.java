@@ -1,5 +1,8 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.benchmarks.processes.RunDirectory;
+import io.reactorraft.benchmarks.processes.RunScope;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

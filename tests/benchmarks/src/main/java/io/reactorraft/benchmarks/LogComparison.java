@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.accounts.HeapAccounts;
 import io.reactorraft.proto.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;

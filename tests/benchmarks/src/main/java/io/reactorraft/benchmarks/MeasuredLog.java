@@ -1,6 +1,7 @@
 package io.reactorraft.benchmarks;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.benchmarks.load.BenchmarkException;
 import io.reactorraft.core.LogView;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;

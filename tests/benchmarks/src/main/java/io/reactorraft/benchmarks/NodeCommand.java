@@ -2,6 +2,8 @@ package io.reactorraft.benchmarks;
 
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
+import io.reactorraft.benchmarks.compare.CountingMachine;
+import io.reactorraft.benchmarks.load.Pause;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

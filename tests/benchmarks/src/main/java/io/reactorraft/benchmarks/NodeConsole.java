@@ -2,6 +2,10 @@ package io.reactorraft.benchmarks;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
+import io.reactorraft.benchmarks.accounts.HeapAccounts;
+import io.reactorraft.benchmarks.load.LoadDriver;
+import io.reactorraft.benchmarks.load.LoadResult;
+import io.reactorraft.benchmarks.load.Pause;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Random;
@@ -91,7 +95,7 @@ final class NodeConsole implements NodeCommand.Console {
             case READ -> () -> node.read(query);
             case LEASEREAD -> () -> node.read(Consistency.LEASE, query);
         };
-        LoadResult result = new LoadDriver(operations, pause)
+        LoadResult result = new LoadDriver(() -> operations.get().toFuture(), pause)
                 .run(Integer.parseInt(words[2]), seconds(words[3]), seconds(words[4]), () -> say("measuring"));
         say("result " + result.line().with("leader", leads()));
     }

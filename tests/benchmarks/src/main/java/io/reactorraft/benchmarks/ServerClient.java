@@ -2,6 +2,7 @@ package io.reactorraft.benchmarks;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOption;
+import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.time.Duration;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

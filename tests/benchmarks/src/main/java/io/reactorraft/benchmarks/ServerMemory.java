@@ -1,5 +1,7 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.accounts.LinuxAccounts;
+import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.processes.RunDirectory;
+import io.reactorraft.benchmarks.processes.RunScope;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

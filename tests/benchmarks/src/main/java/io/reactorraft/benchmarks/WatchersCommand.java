@@ -1,5 +1,10 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.load.LoadDriver;
+import io.reactorraft.benchmarks.load.LoadResult;
+import io.reactorraft.benchmarks.load.Pause;
+import io.reactorraft.benchmarks.load.ResultLine;
+import io.reactorraft.benchmarks.processes.RunScope;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -155,7 +160,7 @@ final class WatchersCommand implements Callable<Integer> {
             return Double.NaN;
         }
         String url = stage.servers().url(stage.leader());
-        LoadResult result = new LoadDriver(() -> stage.writes().to(() -> url), Pause.REAL)
+        LoadResult result = new LoadDriver(() -> stage.writes().to(() -> url).toFuture(), Pause.REAL)
                 .run(
                         options.inFlight(),
                         Duration.ofMillis(500),

@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks;
 
+import io.reactorraft.benchmarks.load.Pause;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;

@@ -17,7 +17,7 @@ import picocli.CommandLine;
 
 class CommandsTest {
     private static final List<String> COMMANDS =
-            List.of("cluster", "failover", "jmh", "log", "idle", "watchers", "coordination");
+            List.of("compare", "cluster", "failover", "jmh", "log", "idle", "watchers", "coordination");
 
     private final ByteArrayOutputStream results = new ByteArrayOutputStream();
     private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
@@ -38,7 +38,11 @@ class CommandsTest {
             cluster --warm -1                  | --warm must be 0 to 3600 seconds, got -1.0
             cluster --settle 3601              | --settle must be 0 to 3600 seconds, got 3601.0
             cluster --seconds NaN              | --seconds must be up to 3600, got NaN
-            cluster --peer other               | --peer other needs --yardstick, a built copy of the yardstick
+            compare locks --contenders raft    | --contenders of locks are reactor-raft, curator,
+            compare locks --turns 0            | --turns must be 1 to 1000, got 0
+            compare writes --delay 0,101       | --delay must be 0 to 100 ms, got 101.0
+            compare writes --loads lock-1      | --loads of writes are write-N, read-N
+            compare writes --peers none.jar    | jgroups needs none.jar
             failover --times 0                 | --times must be 1 to 10000, got 0
             log --entries 1,4097               | --entries must be 1 to 4096
             log --seconds 0                    | --seconds must be 1 to 3600
@@ -61,14 +65,6 @@ class CommandsTest {
         assertThat(execute(arguments.split(" +", -1))).isEqualTo(2);
         assertThat(usage.toString()).contains(why);
         assertThat(results.size()).as("nothing was measured").isZero();
-    }
-
-    @Test
-    void aYardstickThatIsNoneIsAFailureInOneLine() {
-        assertThat(execute("cluster", "--peer", "other", "--yardstick", "/no/such/folder"))
-                .isEqualTo(1);
-        assertThat(progress.toString(StandardCharsets.UTF_8))
-                .isEqualTo("benchmarks: no run.sh in /no/such/folder: is that the yardstick's folder?\n");
     }
 
     @Test
@@ -119,7 +115,7 @@ class CommandsTest {
     }
 
     @Test
-    void aNodeIsThisProgramWithTheYardsticksMemoryAndTheFlagsOfTheLog() {
+    void aNodeIsThisProgramWithTheCommonMemoryAndTheFlagsOfTheLog() {
         ClusterPlan plan =
                 new ClusterPlan(List.of(20001, 20002, 20003), Path.of("data"), List.of("-Xlog:gc"), 256, false);
         assertThat(plan.command(1))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.Committed;
+import io.reactorraft.benchmarks.compare.CountingMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

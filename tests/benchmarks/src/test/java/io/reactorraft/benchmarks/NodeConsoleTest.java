@@ -3,6 +3,7 @@ package io.reactorraft.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Role;
+import io.reactorraft.benchmarks.load.ResultLine;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

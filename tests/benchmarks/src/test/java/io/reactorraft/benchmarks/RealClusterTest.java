@@ -2,6 +2,7 @@ package io.reactorraft.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.benchmarks.load.ResultLine;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,18 @@ class RealClusterTest {
             assertThat(line.number("p50")).isPositive().isLessThanOrEqualTo(line.number("max"));
         });
         assertThat(said()).contains("\npeer          in flight");
+    }
+
+    @Test
+    void locksAreMeasuredInTurns() {
+        run("compare", "locks", "--contenders", "reactor-raft", "--warm", "0", "--turns", "1");
+
+        assertThat(resultLines())
+                .extracting(line -> line.text("op") + "-" + line.text("conc"))
+                .containsExactly("lock-1", "lock-64", "handover-8");
+        assertThat(resultLines())
+                .anySatisfy(line -> assertThat(line.number("opsPerSec")).isPositive());
+        assertThat(said()).contains("\nhandover, delay 0.0 ms\npeer");
     }
 
     @Test

@@ -1,0 +1,30 @@
+package io.reactorraft.benchmarks.compare;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a system does in one turn.
+ *
+ * @param callers operations in flight, or threads
+ */
+record Load(String kind, int callers) {
+    private static final Pattern TEXT = Pattern.compile("([a-z]+)-([1-9]\\d{0,3})");
+
+    /** @throws IllegalArgumentException unless the text is like {@code write-64} */
+    static Load parse(String text) {
+        Matcher match = TEXT.matcher(text);
+        if (!match.matches()) {
+            throw new IllegalArgumentException("a load is a kind and 1 to 9999 callers, such as write-64; got " + text);
+        }
+        return new Load(match.group(1), Integer.parseInt(match.group(2)));
+    }
+
+    boolean isOnLeader() {
+        return kind.equals("write") || kind.equals("read");
+    }
+
+    int processes() {
+        return kind.equals("handover") ? 2 : 1;
+    }
+}

@@ -1,0 +1,58 @@
+package io.reactorraft.benchmarks.compare;
+
+import io.reactorraft.benchmarks.load.ResultLine;
+import io.reactorraft.benchmarks.results.Ratios;
+import io.reactorraft.benchmarks.results.ResultTable;
+import java.io.PrintStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Prints the turns of a comparison: for each kind of load and each delay a table of medians, then the ratios. */
+final class Report {
+    private static final List<Map.Entry<String, String>> RATIOS = List.of(
+            Map.entry("opsPerSec", "ops/s"),
+            Map.entry("p50", "p50"),
+            Map.entry("p99", "p99"),
+            Map.entry("cpuSecPerKop", "CPU"),
+            Map.entry("rssSumMb", "memory"),
+            Map.entry("firstLockSeconds", "first lock"));
+
+    private Report() {}
+
+    /** @param judged the systems that are compared with each system that is not among them */
+    static void print(List<ResultLine> turns, Set<String> judged, PrintStream out) {
+        by(turns, line -> line.text("op") + ", delay " + line.text("delayMs") + " ms")
+                .forEach((title, lines) -> {
+                    out.println();
+                    out.println(title);
+                    out.println(ResultTable.of(ResultTable.medians(lines)));
+                    by(lines, line -> line.text("conc")).values().forEach(level -> ratios(level, judged, out));
+                });
+        turns.stream()
+                .filter(line -> line.number("errors") > 0)
+                .forEach(line -> out.println("note: " + line.text("peer") + " had " + line.text("errors")
+                        + " errors in a turn of " + line.text("op") + "-" + line.text("conc") + ", the first: "
+                        + line.text("firstError")));
+    }
+
+    private static void ratios(List<ResultLine> level, Set<String> judged, PrintStream out) {
+        Map<String, List<ResultLine>> systems = by(level, line -> line.text("peer"));
+        systems.forEach((name, ours) -> systems.forEach((other, theirs) -> {
+            if (judged.contains(name) && !judged.contains(other)) {
+                out.println(name + " : " + other + " at " + ours.get(0).text("conc") + ": "
+                        + RATIOS.stream()
+                                .filter(figure -> ours.get(0).pairs().containsKey(figure.getKey()))
+                                .map(figure -> figure.getValue() + " " + Ratios.of(ours, theirs, figure.getKey()))
+                                .collect(Collectors.joining(", ")));
+            }
+        }));
+    }
+
+    private static Map<String, List<ResultLine>> by(List<ResultLine> lines, Function<ResultLine, String> key) {
+        return lines.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+    }
+}

@@ -1,0 +1,144 @@
+package io.reactorraft.benchmarks.compare;
+
+import io.reactorraft.benchmarks.accounts.BlockDevice;
+import io.reactorraft.benchmarks.accounts.LevelMeasurement;
+import io.reactorraft.benchmarks.accounts.LinuxAccounts;
+import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.benchmarks.load.ContenderMain;
+import io.reactorraft.benchmarks.load.Pause;
+import io.reactorraft.benchmarks.load.Place;
+import io.reactorraft.benchmarks.load.ResultLine;
+import io.reactorraft.benchmarks.processes.LogTail;
+import io.reactorraft.benchmarks.processes.NodeProcess;
+import io.reactorraft.benchmarks.processes.RunDirectory;
+import io.reactorraft.benchmarks.processes.RunScope;
+import io.reactorraft.testkit.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The processes of one system in a comparison. They are killed when the scope ends. */
+final class RunningSystem {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(100);
+    private static final int TAIL_LINES = 10;
+
+    private final Entrant entrant;
+    private final Path folder;
+    private final List<NodeProcess> processes = new ArrayList<>();
+    private final long startedAt = System.nanoTime();
+
+    /** @param java the command of a JVM with its class path */
+    RunningSystem(Entrant entrant, List<String> java, Path parent, RunScope scope) {
+        RunDirectory directory = RunDirectory.create(parent, false);
+        scope.atEnd(directory::end);
+        this.entrant = entrant;
+        this.folder = directory.path();
+        List<Integer> ports = FreePorts.find(Place.MEMBERS * Place.PORTS_A_MEMBER);
+        for (int index = 0; index < Place.MEMBERS + entrant.clients(); index++) {
+            List<String> command = new ArrayList<>(java);
+            command.addAll(List.of(
+                    ContenderMain.class.getName(), entrant.contender(), Integer.toString(index), folder.toString()));
+            ports.forEach(port -> command.add(port.toString()));
+            String id = Place.id(index);
+            NodeProcess process = NodeProcess.start(entrant.name() + " " + id, command, folder.resolve(id + ".log"));
+            scope.atEnd(() -> {
+                pids(process)
+                        .skip(1)
+                        .flatMap(pid -> ProcessHandle.of(pid).stream())
+                        .forEach(ProcessHandle::destroyForcibly);
+                process.kill();
+            });
+            processes.add(process);
+        }
+    }
+
+    /** Seconds from the start of the processes until one of them has a lock. */
+    double secondsToFirstLock() throws InterruptedException {
+        List<NodeProcess> takers = entrant.clients() > 0 ? clients() : processes;
+        takers.forEach(taker -> taker.send("first"));
+        long first = Long.MAX_VALUE;
+        for (NodeProcess taker : takers) {
+            first = Math.min(first, Long.parseLong(await(taker, "locked", Duration.ZERO)) - startedAt);
+        }
+        return first / 1e9;
+    }
+
+    /** One turn; empty if the system lacks this kind of load. */
+    Optional<ResultLine> turn(Load load, Duration window) throws InterruptedException {
+        List<NodeProcess> users = users(load).subList(0, load.processes());
+        LevelMeasurement measurement = new LevelMeasurement(
+                new LinuxAccounts(),
+                processes.stream().flatMap(RunningSystem::pids).toList(),
+                BlockDevice.of(folder));
+        int callers = Math.max(1, load.callers() / users.size());
+        users.forEach(user -> user.send(load.kind() + " " + callers + " " + window.toMillis()));
+        await(users.get(0), "measuring", window);
+        LevelMeasurement.Sample before = measurement.sample();
+        String first = await(users.get(0), "result", window);
+        if (first.isEmpty()) {
+            return Optional.empty();
+        }
+        ResultLine result = ResultLine.parse(first);
+        for (NodeProcess other : users.subList(1, users.size())) {
+            result = result.with(
+                    "ops",
+                    result.number("ops")
+                            + ResultLine.parse(await(other, "result", window)).number("ops"));
+        }
+        return Optional.of(ResultLine.empty()
+                .with("peer", entrant.name())
+                .with("op", load.kind())
+                .with("conc", load.callers())
+                .with(measurement.line(result, before, measurement.sample())));
+    }
+
+    private List<NodeProcess> users(Load load) throws InterruptedException {
+        if (entrant.clients() > 0) {
+            return clients();
+        }
+        NodeProcess leader = leader();
+        return load.isOnLeader()
+                ? List.of(leader)
+                : processes.stream().filter(each -> each != leader).toList();
+    }
+
+    private List<NodeProcess> clients() {
+        return processes.subList(Place.MEMBERS, processes.size());
+    }
+
+    private NodeProcess leader() throws InterruptedException {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        do {
+            for (NodeProcess member : processes) {
+                member.send("role");
+                if (await(member, "role", Duration.ZERO).equals("leader")) {
+                    return member;
+                }
+            }
+            Pause.REAL.pass(BETWEEN_QUESTIONS);
+        } while (System.nanoTime() - end < 0);
+        throw new BenchmarkException(entrant.name() + " had no leader within " + PATIENCE.toSeconds() + " s");
+    }
+
+    private static String await(NodeProcess process, String word, Duration expected) throws InterruptedException {
+        try {
+            return process.await(word, expected.plus(PATIENCE));
+        } catch (BenchmarkException failed) {
+            throw new BenchmarkException(
+                    failed.getMessage() + "\n" + String.join("\n", LogTail.lines(process.log(), TAIL_LINES)));
+        }
+    }
+
+    /** The process, then the servers that it has started. */
+    private static Stream<Long> pids(NodeProcess process) {
+        return Stream.concat(
+                Stream.of(process.pid()),
+                ProcessHandle.of(process.pid()).stream()
+                        .flatMap(ProcessHandle::descendants)
+                        .map(ProcessHandle::pid));
+    }
+}

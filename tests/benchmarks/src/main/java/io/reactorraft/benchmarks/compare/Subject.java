@@ -1,0 +1,47 @@
+package io.reactorraft.benchmarks.compare;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/** What is compared: the systems, and the loads that they get unless the command line names others. */
+enum Subject {
+    /** Commands that an application proposes in the leader's process. */
+    WRITES(
+            "write-1,write-64,write-1024,read-64",
+            Entrant.ours("reactor-raft", RaftWrites.class),
+            Entrant.peer("jgroups", "JGroupsWrites", 0),
+            Entrant.peer("microraft", "microraft.MicroRaftWrites", 0),
+            Entrant.peer("bare-append", "BareAppend", 0)),
+    /** Blocking locks, taken on a follower or in a client. */
+    LOCKS(
+            "lock-1,lock-64,handover-8",
+            Entrant.ours("reactor-raft", RaftLocks.class),
+            Entrant.peer("curator", "CuratorLocks", 2),
+            Entrant.ours("reactor-raft-unsynced", RaftLocks.Unsynced.class),
+            Entrant.peer("hazelcast", "HazelcastLocks", 0)),
+    /** The first locks of new JVMs without flags. Each turn starts new processes. */
+    COLD("paced-1", Entrant.ours("reactor-raft", RaftLocks.class), Entrant.peer("curator", "CuratorLocks", 1));
+
+    private final String loads;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+    private final List<Entrant> entrants;
+
+    Subject(String loads, Entrant... entrants) {
+        this.loads = loads;
+        this.entrants = List.of(entrants);
+    }
+
+    List<Load> loads() {
+        return Arrays.stream(loads.split(",", -1)).map(Load::parse).toList();
+    }
+
+    List<Entrant> entrants() {
+        return entrants;
+    }
+
+    String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,5 @@
+/** Systems that run side by side and take short turns. The other systems are in the module {@code peers}. */
+@NullMarked
+package io.reactorraft.benchmarks.compare;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package io.reactorraft.benchmarks.load;
+
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * One process of a system that is measured. The first {@link Place#MEMBERS} processes form the group, and further ones are its clients. An
+ * implementation has a public constructor that takes a {@link Place}, starts the process's share of the system, and need not wait for a
+ * leader.
+ */
+public interface Contender {
+
+    /** Whether this process leads its group. A client never does. */
+    boolean leads() throws Exception;
+
+    /** A system that replicates commands. */
+    interface Writes extends Contender {
+        /** Completes when a majority has fsynced the command, and the leader has applied it. */
+        CompletionStage<?> write(byte[] command) throws Exception;
+    }
+
+    /** A system with linearizable reads. */
+    interface Reads extends Contender {
+        CompletionStage<?> read() throws Exception;
+    }
+
+    /** A system with a blocking API for locks. */
+    interface Locks extends Contender {
+        Mutex mutex(String name);
+    }
+
+    /** A call that may block. */
+    interface Step {
+        void run() throws Exception;
+    }
+
+    /** The two calls of a lock. */
+    record Mutex(Step lock, Step unlock) {
+        public static Mutex of(Lock lock) {
+            return new Mutex(lock::lock, lock::unlock);
+        }
+    }
+}

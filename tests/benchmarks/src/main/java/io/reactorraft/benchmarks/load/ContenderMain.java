@@ -1,0 +1,118 @@
+package io.reactorraft.benchmarks.load;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The process of a {@link Contender}. It reads an order a line, answers behind an {@code @}, and ends with its standard input.
+ *
+ * <ul>
+ *   <li>{@code role}: {@code @role leader|other}
+ *   <li>{@code first}: takes a lock once, {@code @locked NANOS} by {@link System#nanoTime}, which on Linux is one clock for all processes
+ *   <li>{@code KIND CALLERS MILLIS}: {@code @measuring} when the window begins, then {@code @result …}. {@code @result} is empty if the
+ *       system lacks the kind of load
+ * </ul>
+ */
+public final class ContenderMain {
+    private static final int COMMAND_BYTES = 256;
+    /** The commands are random and differ, so that no system gains by compression. */
+    private static final int COMMANDS = 1024;
+    /** The part of a turn that is run before the window, so that queues are full and caches warm. */
+    private static final int SETTLE_DIVISOR = 5;
+
+    private final Contender contender;
+    private final Place place;
+    private final PrintStream answers;
+    private final byte[][] commands = new byte[COMMANDS][COMMAND_BYTES];
+    private int next;
+
+    ContenderMain(Contender contender, Place place, PrintStream answers) {
+        this.contender = contender;
+        this.place = place;
+        this.answers = answers;
+        Random random = new Random(42);
+        Arrays.stream(commands).forEach(random::nextBytes);
+    }
+
+    /** The arguments are the contender's class, the index, the folder, and the ports. */
+    public static void main(String[] args) {
+        PrintStream answers = System.out;
+        System.setOut(System.err); // whatever a library prints belongs in the log
+        try (BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            List<Integer> ports =
+                    Arrays.stream(args).skip(3).map(Integer::valueOf).toList();
+            Place place = new Place(Integer.parseInt(args[1]), ports, Path.of(args[2]));
+            Files.createDirectories(place.data());
+            Contender contender = Class.forName(args[0])
+                    .asSubclass(Contender.class)
+                    .getConstructor(Place.class)
+                    .newInstance(place);
+            ContenderMain main = new ContenderMain(contender, place, answers);
+            for (String order = orders.readLine(); order != null; order = orders.readLine()) {
+                main.obey(order.split(" ", -1));
+            }
+        } catch (Exception | LinkageError failed) {
+            failed.printStackTrace(System.err);
+        }
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        Runtime.getRuntime().halt(1);
+    }
+
+    void obey(String[] words) throws Exception {
+        switch (words[0]) {
+            case "role" -> answers.println("@role " + (contender.leads() ? "leader" : "other"));
+            case "first" -> {
+                Contender.Mutex mutex = ((Contender.Locks) contender).mutex("first-" + place.index());
+                mutex.lock().run();
+                answers.println("@locked " + System.nanoTime());
+                mutex.unlock().run();
+            }
+            default ->
+                answers.println("@result "
+                        + load(words[0], Integer.parseInt(words[1]), Duration.ofMillis(Long.parseLong(words[2]))));
+        }
+    }
+
+    private ResultLine load(String kind, int callers, Duration window) throws Exception {
+        Duration settle = window.dividedBy(SETTLE_DIVISOR);
+        Runnable onMeasure = () -> answers.println("@measuring");
+        if (kind.equals("write") && contender instanceof Contender.Writes system) {
+            return driver(() -> system.write(commands[next++ & (COMMANDS - 1)]))
+                    .run(callers, settle, window, onMeasure)
+                    .line();
+        }
+        if (kind.equals("read") && contender instanceof Contender.Reads system) {
+            return driver(system::read).run(callers, settle, window, onMeasure).line();
+        }
+        if (contender instanceof Contender.Locks system) {
+            return new LockLoad(system, place, kind)
+                    .run(callers, settle, window, onMeasure)
+                    .line();
+        }
+        onMeasure.run();
+        return ResultLine.empty();
+    }
+
+    private static LoadDriver driver(Callable<CompletionStage<?>> operation) {
+        return new LoadDriver(
+                () -> {
+                    try {
+                        return operation.call();
+                    } catch (Exception refused) {
+                        return CompletableFuture.failedFuture(refused);
+                    }
+                },
+                Pause.REAL);
+    }
+}

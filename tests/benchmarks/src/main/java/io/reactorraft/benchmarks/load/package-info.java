@@ -1,0 +1,5 @@
+/** Loads and their results. Other systems run under this code too, so it uses only the JDK and HdrHistogram. */
+@NullMarked
+package io.reactorraft.benchmarks.load;
+
+import org.jspecify.annotations.NullMarked;

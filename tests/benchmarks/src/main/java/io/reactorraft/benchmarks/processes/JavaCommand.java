@@ -1,0 +1,44 @@
+package io.reactorraft.benchmarks.processes;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** How the JVM of a measured process is started. */
+public final class JavaCommand {
+
+    /** Memory and collector are the same for all systems. */
+    private static final List<String> COMMON_FLAGS =
+            List.of("-Xms256m", "-Xmx1g", "-XX:+UseG1GC", "-XX:-UsePerfData", "-Djava.net.preferIPv4Stack=true");
+
+    /** What the log's memory mapping asks for; see the wal module. */
+    public static final List<String> MAPPING_FLAGS = List.of(
+            "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
+            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+            "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
+            "-Dchronicle.analytics.disable=true",
+            "-Dchronicle.announcer.disable=true",
+            "-Dchronicle.disk.monitor.disable=true");
+
+    private static final int JDK_THAT_ASKS_FOR_NATIVE_ACCESS = 24;
+
+    private JavaCommand() {}
+
+    /** This JVM's program alone. The caller may add to the list. */
+    public static List<String> withoutFlags() {
+        return new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+    }
+
+    /** The program, and the flags that every member gets. The caller may add to the list. */
+    public static List<String> withFlags() {
+        List<String> command = withoutFlags();
+        command.addAll(COMMON_FLAGS);
+        command.addAll(MAPPING_FLAGS);
+        if (Runtime.version().feature() >= JDK_THAT_ASKS_FOR_NATIVE_ACCESS) {
+            command.add("--enable-native-access=ALL-UNNAMED");
+            command.add("--sun-misc-unsafe-memory-access=allow");
+        }
+        return command;
+    }
+}

@@ -1,0 +1,5 @@
+/** Tables, ratios and pictures of results. */
+@NullMarked
+package io.reactorraft.benchmarks.results;
+
+import org.jspecify.annotations.NullMarked;
