@@ -28,7 +28,7 @@ public record Alarm(Kind kind, String message) {
         SUBSCRIBER_BLOCKS,
         /** A member refuses this node, although the node has a leader: two groups run under one name. */
         TWO_GROUPS,
-        /** The first members have not founded the group yet. The message names those that this one waits for. */
+        /** The group is not bootstrapped yet, or this instance has not found it. The message names those that it waits for. */
         NOT_FOUNDED,
         /** Two processes run as the same member, each with a copy of its data directory. */
         CLONED_DISK,
@@ -39,6 +39,10 @@ public record Alarm(Kind kind, String message) {
         /** The log's time is more than a minute ahead of most voters' clocks, and stands still until they reach it. */
         TIME_AHEAD,
         /** The group has skipped an entry that this member had applied, and may have acknowledged. It lasts until the node ends. */
-        WRITE_UNDONE
+        WRITE_UNDONE,
+        /** With discovery: the list cannot be looked up, or does not name this instance. */
+        NOT_LISTED,
+        /** With discovery: the group has no leader, and waits for voters that are listed and do not answer. */
+        NO_MAJORITY
     }
 }

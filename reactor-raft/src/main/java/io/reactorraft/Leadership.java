@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * The leader and the term, as one node sees them.
  *
  * <p>The term is a fencing token: it never falls, and no two leaders share one. A leader that changes anything outside
- * the group should hand the term along, so that the other side can refuse an older one.
+ * the group should hand the term along, so that the other side can refuse an older one. With a {@link Discovery}, each group begins at
+ * the milliseconds of the clock, so terms rise from group to group.
  *
  * @param term the node's current term
  * @param role this node's own role

@@ -1,10 +1,13 @@
 package io.reactorraft;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -36,7 +39,33 @@ public interface RaftNode<C, R> {
         return new RaftNodeBuilder<>(id, stateMachine);
     }
 
-    /** This member's id. */
+    /**
+     * Builds a node that finds its group by itself, and has no state of its own. The instances bootstrap a group, choose voters, and
+     * replace those that are gone. They keep nothing on disk across restarts: see {@link SelfManagedGroup}.
+     */
+    static RaftNodeBuilder<Void, Void> builder(Discovery discovery) {
+        return RaftNodeBuilder.withoutStateMachine("").selfManaged(discovery);
+    }
+
+    /** The same, and replicates {@code stateMachine}. Needs {@link RaftNodeBuilder#stateMayBeLost}. */
+    static <C, R> RaftNodeBuilder<C, R> builder(Discovery discovery, StateMachine<C, R> stateMachine) {
+        return new RaftNodeBuilder<>("", stateMachine).selfManaged(discovery);
+    }
+
+    /**
+     * Builds a group of one, for development and tests. It opens no port, keeps its state in memory, and always leads. <b>Each process that
+     * runs such a node leads.</b>
+     */
+    static RaftNodeBuilder<Void, Void> standalone() {
+        return RaftNodeBuilder.withoutStateMachine("").selfManaged(null);
+    }
+
+    /** The same, with a state machine. */
+    static <C, R> RaftNodeBuilder<C, R> standalone(StateMachine<C, R> stateMachine) {
+        return new RaftNodeBuilder<>("", stateMachine).selfManaged(null);
+    }
+
+    /** This member's id. With a {@link Discovery} it is random, and each membership has a new one. */
     String id();
 
     /** The group's id; {@code default} unless set. */
@@ -59,6 +88,32 @@ public interface RaftNode<C, R> {
      * <p>Errors: {@link RaftException.Stopped} if the node ends before.
      */
     Mono<Void> ready();
+
+    /**
+     * Says that this node stops soon. A node with a {@link Discovery} gives its vote and its leadership away, and goes on as a learner that
+     * keeps its locks. It joins no other group. Completes once that is done, or nobody can take the vote, and never fails. With fixed
+     * members it does nothing.
+     */
+    default Mono<Void> prepareToStop() {
+        return Mono.empty();
+    }
+
+    /**
+     * Has a leader with a {@link Discovery} wait for running work before a planned handover: {@link #transferLeadership}, {@link
+     * #prepareToStop}, or a change of the voters. With fixed members it does nothing.
+     *
+     * @param drain stops new work, and completes once running work has ended; it limits its own time. Its argument completes when the
+     *     handover has succeeded or failed, so that work may begin again, and never after {@link #prepareToStop}
+     * @return removes the hook
+     */
+    default Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
+        return Disposables.single();
+    }
+
+    /** The search for a group, and the groups so far; empty if the group has fixed members. */
+    default Optional<SelfManagedGroup> selfManaged() {
+        return Optional.empty();
+    }
 
     /**
      * Stops the node. New proposals are refused, waiting ones get their errors, and the log is synced and closed.

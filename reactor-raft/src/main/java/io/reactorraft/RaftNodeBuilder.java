@@ -1,5 +1,9 @@
 package io.reactorraft;
 
+import static io.reactorraft.BuilderChecks.refuse;
+import static io.reactorraft.BuilderChecks.requireName;
+import static io.reactorraft.BuilderChecks.theOne;
+
 import io.reactorraft.internal.bootstrap.Founding;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
@@ -11,15 +15,13 @@ import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -28,7 +30,7 @@ import reactor.core.scheduler.Scheduler;
 /**
  * Puts a {@link RaftNode} together; made by {@link RaftNode#builder}.
  *
- * <p>Only {@link #dataDir} and {@link #members} are needed: transport and log are found on the class path. Nothing is
+ * <p>Only {@link #dataDir} and {@link #members} are needed, and with a {@link Discovery} not even these: transport and log are found on the class path. Nothing is
  * opened before {@link RaftNode#start}.
  */
 public final class RaftNodeBuilder<C, R> {
@@ -41,7 +43,7 @@ public final class RaftNodeBuilder<C, R> {
     private final Map<String, String> tags = new LinkedHashMap<>();
     private List<Member> members = List.of();
     private Set<String> foundWithout = Set.of();
-    private String clusterId = "default";
+    private @Nullable String clusterId;
     private String groupId = "default";
     private RaftConfig config = RaftConfig.defaults();
     private RaftMetrics metrics = RaftMetrics.NONE;
@@ -57,6 +59,14 @@ public final class RaftNodeBuilder<C, R> {
     private boolean ownsLogStore = true;
     private @Nullable SnapshotStore snapshotStore;
     private @Nullable Scheduler signals;
+    private boolean isSelfManaged;
+    private @Nullable Discovery discovery;
+    private @Nullable Duration settle;
+    private int maxVoters;
+    private boolean stateMayBeLost;
+    private @Nullable Supplier<? extends Transport> transports;
+    private @Nullable Supplier<? extends LogStore> logStores;
+    private @Nullable Supplier<? extends SnapshotStore> snapshotStores;
 
     RaftNodeBuilder(String id, StateMachine<C, R> stateMachine) {
         this.id = id;
@@ -67,9 +77,66 @@ public final class RaftNodeBuilder<C, R> {
         return new RaftNodeBuilder<>(id, NodeFactory.noStateMachine());
     }
 
+    /** Without a discovery, the node is standalone. */
+    RaftNodeBuilder<C, R> selfManaged(@Nullable Discovery discovery) {
+        this.isSelfManaged = true;
+        this.discovery = discovery;
+        return this;
+    }
+
+    /**
+     * With a {@link Discovery}: how long an instance without a group waits before it agrees to a bootstrap. Take the age of the oldest
+     * answer that the list may give, plus 5 s. 40 s unless set; below 30 s only for development.
+     */
+    public RaftNodeBuilder<C, R> settle(Duration settle) {
+        refuse(
+                settle.compareTo(Duration.ofSeconds(1)) < 0 || settle.compareTo(Duration.ofHours(1)) > 0,
+                "settle",
+                "must be between 1 s and 1 h, got " + settle);
+        this.settle = settle;
+        return this;
+    }
+
+    /** With a {@link Discovery}: the number of voters in a large group, 3 or 5. 5 unless set. */
+    public RaftNodeBuilder<C, R> maxVoters(int maxVoters) {
+        refuse(maxVoters != 3 && maxVoters != 5, "maxVoters", "must be 3 or 5, got " + maxVoters);
+        this.maxVoters = maxVoters;
+        return this;
+    }
+
+    /**
+     * With a {@link Discovery}: accepts that the state is lost with the last instance, and its latest writes with a majority of the voters.
+     * A state machine or a {@link #part} needs this, unless it {@linkplain StateMachine#acceptsLoss accepts the loss} itself.
+     */
+    public RaftNodeBuilder<C, R> stateMayBeLost() {
+        this.stateMayBeLost = true;
+        return this;
+    }
+
+    /** With a {@link Discovery}, instead of the transport on the class path: makes one for each membership. The node closes each. */
+    public RaftNodeBuilder<C, R> transports(Supplier<? extends Transport> transports) {
+        this.transports = transports;
+        return this;
+    }
+
+    /** The same for the log. Its directory is never opened a second time, so it needs no fsync. */
+    public RaftNodeBuilder<C, R> logStores(Supplier<? extends LogStore> logStores) {
+        this.logStores = logStores;
+        return this;
+    }
+
+    /** The same for the snapshots. */
+    public RaftNodeBuilder<C, R> snapshotStores(Supplier<? extends SnapshotStore> snapshotStores) {
+        this.snapshotStores = snapshotStores;
+        return this;
+    }
+
     /**
      * Where log and snapshots lie. Belongs to this node alone, for ever; if groups of one process share a {@link #logStore}, to all
      * nodes of that process, which have one id and one cluster id.
+     *
+     * <p>With a {@link Discovery}, each membership makes a temporary directory in this one, and removes it at its end. {@code
+     * java.io.tmpdir} unless set.
      */
     public RaftNodeBuilder<C, R> dataDir(Path dataDir) {
         this.dataDir = dataDir;
@@ -134,7 +201,8 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
-    /** Where peers reach this node, {@code host:port}; unless set, what {@link #members} says of it. */
+    /** Where peers reach this node, {@code host:port}; unless set, what {@link #members} says of it, or the address
+     * that the {@link Discovery} lists for this machine. */
     public RaftNodeBuilder<C, R> address(String address) {
         this.address = address;
         return this;
@@ -152,7 +220,7 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
-    /** Keeps clusters apart: members of another one are refused. {@code default} unless set. */
+    /** Keeps clusters apart: members of another one are refused. Unless set, the first of {@link Discovery#serviceNames}, or {@code default}. */
     public RaftNodeBuilder<C, R> clusterId(String clusterId) {
         this.clusterId = clusterId;
         return this;
@@ -245,6 +313,9 @@ public final class RaftNodeBuilder<C, R> {
      * @throws IllegalArgumentException where something is missing or contradictory, naming it
      */
     public RaftNode<C, R> build() {
+        if (isSelfManaged) {
+            return buildSelfManaged();
+        }
         NodeSettings settings = settings();
         NodeServices services = new NodeServices(
                 transport == null ? theOne(Transport.class) : transport,
@@ -296,7 +367,29 @@ public final class RaftNodeBuilder<C, R> {
                         state);
     }
 
+    private RaftNode<C, R> buildSelfManaged() {
+        String fixed = "is for groups with fixed members, and this node "
+                + (discovery == null ? "is standalone" : "has a Discovery");
+        refuse(!members.isEmpty(), "members(...)", fixed);
+        refuse(seeds != null, "join(...)", fixed);
+        refuse(!foundWithout.isEmpty(), "foundWithout(...)", fixed);
+        refuse(force != null, "forceNewCluster(...)", fixed);
+        refuse(transport != null, "transport(...)", fixed + ": use transports(...)");
+        refuse(logStore != null, "logStore(...)", fixed + ": use logStores(...)");
+        refuse(snapshotStore != null, "snapshotStore(...)", fixed + ": use snapshotStores(...)");
+        if (discovery != null && !stateMayBeLost) {
+            BuilderChecks.requireAcceptedLoss(stateMachine, parts);
+        }
+        throw new UnsupportedOperationException("self-managed groups cannot be started yet");
+    }
+
     private NodeSettings settings() {
+        refuse(isSelfManaged, "found(...)", "is for groups with fixed members");
+        refuse(
+                settle != null || maxVoters > 0 || transports != null || logStores != null || snapshotStores != null,
+                "settle, maxVoters, transports, logStores and snapshotStores",
+                "need a Discovery: see RaftNode.builder(Discovery)");
+        String clusterId = this.clusterId == null ? "default" : this.clusterId;
         Member self = self();
         Path directory = dataDir;
         if (directory == null) {
@@ -323,19 +416,7 @@ public final class RaftNodeBuilder<C, R> {
                     "node '" + id + "' needs members(...): those that start the group, for instance n1=host:7001;"
                             + " or join(...): members to ask to be let in");
         }
-        Set<String> ids = new LinkedHashSet<>();
-        for (Member member : members) {
-            if (!ids.add(member.id())) {
-                throw new IllegalArgumentException("member '" + member.id() + "' is named twice in members(...)");
-            }
-        }
-        Set<String> addresses = members.stream().map(Member::address).collect(Collectors.toSet());
-        if (addresses.size() < members.size()) {
-            throw new IllegalArgumentException("two members share an address in members(...): "
-                    + members.stream()
-                            .map(member -> member.id() + "=" + member.address())
-                            .collect(Collectors.joining(",")));
-        }
+        Set<String> ids = BuilderChecks.distinctIds(members);
         Member listed = members.stream()
                 .filter(member -> member.id().equals(id))
                 .findFirst()
@@ -352,30 +433,5 @@ public final class RaftNodeBuilder<C, R> {
                     "node '" + id + "' joins a group and needs an address(...) at which it is reached");
         }
         return new Member(id, address, joinsAsLearner, tags);
-    }
-
-    private static void requireName(String what, String name) {
-        if (name.isBlank() || name.length() > 255) {
-            throw new IllegalArgumentException(what + " has 1 to 255 characters, got '" + name + "'");
-        }
-    }
-
-    /** The only implementation on the class path of this library's own class loader. */
-    private static <S> S theOne(Class<S> service) {
-        List<S> found = new ArrayList<>();
-        ServiceLoader.load(service, RaftNodeBuilder.class.getClassLoader()).forEach(found::add);
-        if (found.size() == 1) {
-            return found.get(0);
-        }
-        String names = found.stream().map(each -> each.getClass().getName()).collect(Collectors.joining(", "));
-        String setter = Character.toLowerCase(service.getSimpleName().charAt(0))
-                + service.getSimpleName().substring(1);
-        throw new IllegalArgumentException(
-                found.isEmpty()
-                        ? "no " + service.getSimpleName() + " on the class path: add "
-                                + (service == Transport.class ? "reactor-raft-rsocket" : "reactor-raft-wal")
-                                + ", or pass one to " + setter + "(...)"
-                        : "more than one " + service.getSimpleName() + " on the class path (" + names
-                                + "): pass the one you want to " + setter + "(...)");
     }
 }

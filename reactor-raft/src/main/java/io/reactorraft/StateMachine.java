@@ -52,7 +52,8 @@ public interface StateMachine<C, R> {
 
     /**
      * The group has begun anew, from an older state: it was restored from a backup, or one member went on alone ({@link
-     * RaftNodeBuilder#forceNewCluster}). Called between two commands, on every replica alike.
+     * RaftNodeBuilder#forceNewCluster}). Called between two commands, on every replica alike. With a {@link Discovery} it is called at
+     * each bootstrap, on the instance that bootstraps; all other replicas {@link #restore} the result.
      *
      * <p>Commands that came after that state are lost, but what they answered may be known outside. So have every counter
      * whose numbers must be unique leap beyond all that may have been given out.
@@ -123,5 +124,13 @@ public interface StateMachine<C, R> {
      */
     default boolean needsOneThread() {
         return true;
+    }
+
+    /**
+     * Whether this state machine is made for groups with a {@link Discovery}, whose state is lost with the last instance. If it answers
+     * true, the node needs no {@link RaftNodeBuilder#stateMayBeLost} for it.
+     */
+    default boolean acceptsLoss() {
+        return false;
     }
 }

@@ -46,6 +46,14 @@ public interface LogStore {
     default void measure(RaftMetrics metrics) {}
 
     /**
+     * A store like this one for a directory that is never opened a second time, so that entries need no fsync. Called on a store from the
+     * class path, which is not opened itself.
+     */
+    default LogStore temporary() {
+        return this;
+    }
+
+    /**
      * Recovers the log in {@code directory}, or makes a new one where there is none.
      *
      * <p>Fails, with one line that names the file and says what to do, where the directory belongs to another node or

@@ -81,7 +81,15 @@ public enum Metric {
     /** Heartbeats, votes, answers and reads to the peer that were dropped for the same reasons. */
     PEER_DROPPED_CONTROL(Kind.COUNTER),
     /** Snapshots to the peer that did not get there. */
-    PEER_DROPPED_SNAPSHOTS(Kind.COUNTER);
+    PEER_DROPPED_SNAPSHOTS(Kind.COUNTER),
+    /** With discovery: groups that this instance bootstrapped without a state. */
+    BOOTSTRAPS_EMPTY(Kind.COUNTER),
+    /** With discovery: groups that this instance bootstrapped from the state that it had left of an earlier group. */
+    BOOTSTRAPS_FROM_SURVIVOR(Kind.COUNTER),
+    /** With discovery: memberships that ended while the process went on. */
+    MEMBERSHIPS_ENDED(Kind.COUNTER),
+    /** With discovery: states that this instance saved to a file, because it went over to a group that lacks them. */
+    STATES_SAVED(Kind.COUNTER);
 
     private final Kind kind;
 

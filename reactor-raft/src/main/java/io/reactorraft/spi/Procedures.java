@@ -27,4 +27,9 @@ public interface Procedures {
     default String forceNewCluster(String id, long lastIndex) {
         return "build it with forceNewCluster(\"" + id + "\", " + lastIndex + ", ...)";
     }
+
+    /** How to stop waiting for a listed address at which no member runs. */
+    default String bootstrapWithout(String address) {
+        return "SelfManagedGroup.bootstrapWithout(\"" + address + "\")";
+    }
 }

@@ -33,6 +33,12 @@ public interface Transport {
     default void measure(RaftMetrics metrics) {}
 
     /**
+     * The members are instances of the service with these names, and have random ids and addresses. A transport with TLS accepts a
+     * certificate for one of the names from every member. Called before {@link #start}, if at all.
+     */
+    default void acceptServiceNames(List<String> names) {}
+
+    /**
      * Looks whether {@link #start} could bind this address, and leaves nothing behind: so that a node that cannot listen
      * finds out before it has written anything. Fails as {@code start} would; a transport may have nothing to look at.
      */

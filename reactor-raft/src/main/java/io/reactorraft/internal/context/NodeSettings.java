@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param foundWithout ids of {@code members} without which the others may found the group
  * @param seeds addresses of members to ask to be let in; they count only if the directory is empty
  * @param force makes this node go on alone, if its log ends at the given index; null otherwise
+ * @param maxVoters of a self-managed group, 3 or 5; 0: the group has fixed members
  */
 public record NodeSettings(
         String clusterId,
@@ -34,7 +35,23 @@ public record NodeSettings(
         Path dataDir,
         RaftConfig config,
         List<String> seeds,
-        @Nullable Force force) {
+        @Nullable Force force,
+        int maxVoters) {
+
+    /** The settings of a group with fixed members. */
+    public NodeSettings(
+            String clusterId,
+            String groupId,
+            Member self,
+            String listen,
+            List<Member> members,
+            Set<String> foundWithout,
+            Path dataDir,
+            RaftConfig config,
+            List<String> seeds,
+            @Nullable Force force) {
+        this(clusterId, groupId, self, listen, members, foundWithout, dataDir, config, seeds, force, 0);
+    }
 
     /** The steps of a stop share its grace. The log gets two shares. The last one is for the signals that tell of the end. */
     private static final int SHARES_OF_GRACE = 9;
@@ -50,6 +67,11 @@ public record NodeSettings(
 
     public String id() {
         return self.id();
+    }
+
+    /** Whether the group has a {@code Discovery}, and its leader chooses the members and the voters. */
+    public boolean isSelfManaged() {
+        return maxVoters > 0;
     }
 
     /** Whether this is one of the first members. */

@@ -61,4 +61,9 @@ public final class ElectionOnly implements StateMachine<Void, Void> {
     public boolean isFirstStateMachine() {
         return true;
     }
+
+    @Override
+    public boolean acceptsLoss() {
+        return true;
+    }
 }

@@ -1,0 +1,84 @@
+package io.reactorraft;
+
+import io.reactorraft.spi.Transport;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What {@link RaftNodeBuilder} refuses, each with an {@link IllegalArgumentException} that says what to do. */
+final class BuilderChecks {
+
+    private BuilderChecks() {}
+
+    /** The ids of the first members, who share neither an id nor an address. */
+    static Set<String> distinctIds(List<Member> members) {
+        Set<String> ids = new LinkedHashSet<>();
+        for (Member member : members) {
+            if (!ids.add(member.id())) {
+                throw new IllegalArgumentException("member '" + member.id() + "' is named twice in members(...)");
+            }
+        }
+        Set<String> addresses = members.stream().map(Member::address).collect(Collectors.toSet());
+        if (addresses.size() < members.size()) {
+            throw new IllegalArgumentException("two members share an address in members(...): "
+                    + members.stream()
+                            .map(member -> member.id() + "=" + member.address())
+                            .collect(Collectors.joining(",")));
+        }
+        return ids;
+    }
+
+    /** No state is kept without a disk, unless its owner has said so. */
+    static void requireAcceptedLoss(StateMachine<?, ?> own, Map<String, StateMachine<?, ?>> parts) {
+        List<String> durable = new ArrayList<>();
+        if (!own.acceptsLoss()) {
+            durable.add("the state machine " + own.getClass().getName());
+        }
+        parts.forEach((name, part) -> {
+            if (!part.acceptsLoss()) {
+                durable.add("the part '" + name + "'");
+            }
+        });
+        if (!durable.isEmpty()) {
+            throw new IllegalArgumentException("with discovery, the state of " + String.join(" and ", durable)
+                    + " is lost with the last instance, and its latest writes with a majority. Accept that with"
+                    + " stateMayBeLost(), or use fixed members with data directories");
+        }
+    }
+
+    /** Refuses the call if it was made. */
+    static void refuse(boolean wasCalled, String call, String why) {
+        if (wasCalled) {
+            throw new IllegalArgumentException(call + " " + why);
+        }
+    }
+
+    static void requireName(String what, String name) {
+        if (name.isBlank() || name.length() > 255) {
+            throw new IllegalArgumentException(what + " has 1 to 255 characters, got '" + name + "'");
+        }
+    }
+
+    /** The only implementation on the class path of this library's own class loader. */
+    static <S> S theOne(Class<S> service) {
+        List<S> found = new ArrayList<>();
+        ServiceLoader.load(service, RaftNodeBuilder.class.getClassLoader()).forEach(found::add);
+        if (found.size() == 1) {
+            return found.get(0);
+        }
+        String names = found.stream().map(each -> each.getClass().getName()).collect(Collectors.joining(", "));
+        String setter = Character.toLowerCase(service.getSimpleName().charAt(0))
+                + service.getSimpleName().substring(1);
+        throw new IllegalArgumentException(
+                found.isEmpty()
+                        ? "no " + service.getSimpleName() + " on the class path: add "
+                                + (service == Transport.class ? "reactor-raft-rsocket" : "reactor-raft-wal")
+                                + ", or pass one to " + setter + "(...)"
+                        : "more than one " + service.getSimpleName() + " on the class path (" + names
+                                + "): pass the one you want to " + setter + "(...)");
+    }
+}

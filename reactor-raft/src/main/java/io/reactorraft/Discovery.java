@@ -1,0 +1,48 @@
+package io.reactorraft;
+
+import io.reactorraft.spi.NameService;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Set;
+import reactor.core.publisher.Mono;
+
+/**
+ * Lists the running instances of an application, so that they can form a group by themselves ({@link RaftNode#builder(Discovery)}).
+ *
+ * <p><b>The list decides whether a group may be bootstrapped.</b> Each answer must name every instance that ran at some moment of the last
+ * {@linkplain RaftNodeBuilder#settle settle time} less 5 s, whether or not the instance is ready or reachable. More names do no harm. If
+ * the list drops a running instance, two groups may run until they meet. A registry that drops silent instances is not fit.
+ */
+@FunctionalInterface
+public interface Discovery {
+
+    /**
+     * Lists all addresses of a DNS name, for instance those of a headless Kubernetes service with {@code publishNotReadyAddresses}. No
+     * answer is cached. The hosts file counts, too, and {@code -Djdk.net.hosts.file} replaces DNS as it does in the JDK.
+     *
+     * @param port on which all instances listen for each other
+     * @throws IllegalArgumentException if the name or the port is invalid, or {@code reactor-raft-rsocket} is not on the class path
+     */
+    static Discovery dns(String name, int port) {
+        return ServiceLoader.load(NameService.class, Discovery.class.getClassLoader())
+                .findFirst()
+                .map(names -> DnsDiscovery.of(names, name, port))
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                "discovery by DNS needs reactor-raft-rsocket on the class path: add it, or implement Discovery"));
+    }
+
+    /**
+     * Every running instance as {@code host:port}, this one included. Fails rather than answer in part. The node subscribes about once a
+     * second, on a thread that must not be blocked, and waits 4 s at most.
+     */
+    Mono<Set<String>> addresses();
+
+    /**
+     * The names of the service, the full name first; the same on all instances. The full name is the default cluster id. With TLS, a
+     * certificate for one of these names is accepted from every instance.
+     */
+    default List<String> serviceNames() {
+        return List.of();
+    }
+}
