@@ -1,5 +1,6 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.util.ArrayDeque;
@@ -15,15 +16,15 @@ final class CommandQueue {
     /** Enough to keep a group busy, and far from what its nodes refuse. */
     static final int MAX_IN_FLIGHT = 512;
 
-    private final Group group;
+    private final Backend backend;
     private final Scheduler owner;
     private final Queue<Message> waiting = new ArrayDeque<>();
     private int inFlight;
 
     private record Message(Command command, Consumer<Result> answered, Consumer<Throwable> failed) {}
 
-    CommandQueue(Group group, Scheduler owner) {
-        this.group = group;
+    CommandQueue(Backend backend, Scheduler owner) {
+        this.backend = backend;
         this.owner = owner;
     }
 
@@ -41,7 +42,7 @@ final class CommandQueue {
         while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
             Message next = waiting.remove();
             inFlight++;
-            group.propose(next.command)
+            backend.propose(next.command)
                     .publishOn(owner)
                     .doFinally(end -> {
                         inFlight--;

@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -20,6 +22,8 @@ import reactor.core.publisher.Mono;
  * Thread-safe; no code of the application runs under the monitor.
  */
 final class Leaderships {
+    private static final Logger LOG = LoggerFactory.getLogger(Leaderships.class);
+
     private final Owner owner;
     private final Workers workers;
 
@@ -86,10 +90,26 @@ final class Leaderships {
     private synchronized Claim join(String name) {
         Deque<Candidacy> all = candidacies.computeIfAbsent(name, first -> new ArrayDeque<>(1));
         if (all.isEmpty() || all.getLast().claim.state() == Claim.State.OVER) {
-            all.add(new Candidacy(owner.claim(new Claim(Kind.LEADERSHIP, name, Patience.UNLIMITED, null))));
+            Claim claim = new Claim(Kind.LEADERSHIP, name, Patience.UNLIMITED, null);
+            logChanges(claim);
+            all.add(new Candidacy(owner.claim(claim)));
         }
         all.getLast().runs++;
         return all.getLast().claim;
+    }
+
+    private void logChanges(Claim claim) {
+        claim.granted().onErrorComplete().subscribe(grant -> {
+            LOG.info("{} has the leadership '{}', with the fencing token {}", owner.id(), claim.name(), grant.fence());
+            claim.returned().subscribe(nothing -> {}, impossible -> {}, () -> {
+                RaftException loss = claim.loss();
+                if (loss == null || loss instanceof RaftException.Stopped) {
+                    LOG.info("{} has given up the leadership '{}'", owner.id(), claim.name());
+                } else {
+                    LOG.warn("{} has lost the leadership '{}': {}", owner.id(), claim.name(), loss.getMessage());
+                }
+            });
+        });
     }
 
     private synchronized void leave(Claim claim) {

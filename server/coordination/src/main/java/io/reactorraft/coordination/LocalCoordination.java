@@ -1,62 +1,85 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.Codec;
+import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.backend.Backend;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import reactor.core.publisher.Flux;
 
 /** The coordination as one process sees it: its session, and all that asks for something. */
 final class LocalCoordination implements Coordination {
-    /** Time without a heartbeat until a process counts as gone. */
+    /** Time without a heartbeat until a process counts as gone, unless the application sets another. */
     static final Duration SESSION_TIME = Duration.ofSeconds(15);
 
-    private final Group group;
+    /** A shorter session would not outlast an election. */
+    static final Duration MIN_SESSION_TIME = Duration.ofSeconds(1);
+
+    private final Backend backend;
     private final Workers workers;
     private final Owner owner;
     private final ThreadHolds threads;
-    private final Views views;
     private final Leaderships leaderships;
     private final UpdateQueues updates;
-    private final Attachment attachment;
 
+    /** On a replica of this process. */
     LocalCoordination(Group group, Workers workers, Duration sessionTime) {
-        this.group = group;
-        this.workers = workers;
-        this.owner = new Owner(group, workers, sessionTime, Owner.MAX_CLAIMS);
-        this.threads = new ThreadHolds(owner);
-        this.views = new Views(group, workers);
-        this.leaderships = new Leaderships(owner, workers);
-        this.updates = new UpdateQueues(workers.signals(), UpdateQueues.MAX_UPDATES);
-        // The owner is told first, so the views show a loss only after the owner knows of it.
-        this.attachment = new Attachment(group, workers, sessionTime, List.of(owner, views));
+        this(new ReplicaBackend(group, workers, sessionTime).start(), workers, sessionTime);
     }
 
-    /** Does nothing until the node runs, and ends with it. */
+    LocalCoordination(Backend backend, Workers workers, Duration sessionTime) {
+        this.backend = backend;
+        this.workers = workers;
+        this.owner = new Owner(backend, workers, sessionTime, Owner.MAX_CLAIMS);
+        this.threads = new ThreadHolds(owner);
+        this.leaderships = new Leaderships(owner, workers);
+        this.updates = new UpdateQueues(workers.signals(), UpdateQueues.MAX_UPDATES);
+    }
+
+    /** As {@link Coordination#of}. */
+    static Coordination of(RaftNode<?, ?> node, Duration sessionTime) {
+        requireSessionTime(sessionTime, MIN_SESSION_TIME);
+        return new LocalCoordination(new PartGroup(node), Workers.start(node.id()), sessionTime).start();
+    }
+
+    static void requireSessionTime(Duration time, Duration least) {
+        Duration most = Duration.ofMillis(Limits.MAX_SESSION_MILLIS);
+        if (time.compareTo(least) < 0 || time.compareTo(most) > 0) {
+            throw new IllegalArgumentException("the session time must be " + least.toSeconds() + " s to "
+                    + most.toMinutes() + " min, got " + time);
+        }
+    }
+
+    /** Does nothing until the backend is ready, and ends with the backend. */
     LocalCoordination start() {
-        attachment.start(owner::start, owner::end);
-        group.beforeStop(owner::leave);
+        backend.ready().subscribe(nothing -> {}, impossible -> {}, owner::start);
+        backend.ended().subscribe(nothing -> {}, impossible -> {}, owner::end);
+        backend.beforeStop(owner::leave);
         return this;
     }
 
     @Override
     public FencedLock lock(String name) {
-        return new LocalLock(requireName(name), group, owner, workers, threads, null);
+        return new LocalLock(requireName(name), backend, owner, workers, threads, null);
     }
 
     @Override
     public Election leadership(String name) {
-        return new LocalElection(requireName(name), leaderships, views);
+        return new LocalElection(requireName(name), leaderships, backend, workers);
     }
 
     @Override
     public <V> SharedMap<V> map(String prefix, Codec<V> codec) {
-        return new LocalMap<>(prefix, codec, group, views, updates);
+        return new LocalMap<>(prefix, codec, backend.maps(), workers.signals(), updates);
     }
 
     @Override
     public Flux<Set<String>> instances() {
-        return views.<Set<String>>of(CoordinationState::instances).distinctUntilChanged();
+        return backend.follow(Queries.INSTANCES)
+                .publishOn(workers.signals(), 1)
+                .<Set<String>>map(answer -> new TreeSet<>(answer.getInstancesList()))
+                .distinctUntilChanged();
     }
 
     private static String requireName(String name) {

@@ -1,5 +1,7 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.proto.Kind;
 import java.util.Optional;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
@@ -9,12 +11,14 @@ import reactor.core.publisher.Flux;
 final class LocalElection implements Election {
     private final String name;
     private final Leaderships leaderships;
-    private final Views views;
+    private final Backend backend;
+    private final Workers workers;
 
-    LocalElection(String name, Leaderships leaderships, Views views) {
+    LocalElection(String name, Leaderships leaderships, Backend backend, Workers workers) {
         this.name = name;
         this.leaderships = leaderships;
-        this.views = views;
+        this.backend = backend;
+        this.workers = workers;
     }
 
     @Override
@@ -29,7 +33,9 @@ final class LocalElection implements Election {
 
     @Override
     public Flux<Optional<String>> leader() {
-        return views.of(state -> state.leader(name))
+        return backend.follow(Queries.holder(Kind.LEADERSHIP, name))
+                .publishOn(workers.signals(), 1)
+                .map(answer -> answer.hasHolder() ? Optional.of(answer.getHolder()) : Optional.<String>empty())
                 .distinctUntilChanged()
                 .concatMap(leader -> leaderships.lostWorkEnded(name).thenReturn(leader));
     }

@@ -2,6 +2,8 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
 import java.util.HashSet;
@@ -16,11 +18,11 @@ import reactor.util.context.ContextView;
 
 /** A lock as this process sees it. */
 final class LocalLock implements FencedLock {
-    /** A time-out waits no longer for the local replica to name the holder. */
+    /** A time-out waits no longer for a replica to name the holder. */
     private static final Duration HOLDER_LOOKUP = Duration.ofMillis(100);
 
     private final String name;
-    private final Group group;
+    private final Backend backend;
     private final Owner owner;
     private final Workers workers;
     private final ThreadHolds threads;
@@ -31,9 +33,14 @@ final class LocalLock implements FencedLock {
 
     /** @param patience null: {@link #within} was not called */
     LocalLock(
-            String name, Group group, Owner owner, Workers workers, ThreadHolds threads, @Nullable Patience patience) {
+            String name,
+            Backend backend,
+            Owner owner,
+            Workers workers,
+            ThreadHolds threads,
+            @Nullable Patience patience) {
         this.name = name;
-        this.group = group;
+        this.backend = backend;
         this.owner = owner;
         this.workers = workers;
         this.threads = threads;
@@ -113,12 +120,9 @@ final class LocalLock implements FencedLock {
     }
 
     private Mono<String> holder(Consistency consistency) {
-        return group.read(consistency, state -> {
-            HeldNames.Holding held = state.names(Kind.LOCK).get(name);
-            OwnerSession session =
-                    held == null ? null : state.sessions().get(held.owner().session());
-            return session == null ? null : session.instance();
-        });
+        return backend.ask(Queries.holder(Kind.LOCK, name), consistency)
+                .filter(Answer::hasHolder)
+                .map(Answer::getHolder);
     }
 
     @Override
@@ -132,7 +136,7 @@ final class LocalLock implements FencedLock {
             throw new IllegalArgumentException(
                     "nobody can wait for " + limit + ": use zero to take the lock only if it is free");
         }
-        return new LocalLock(name, group, owner, workers, threads, Patience.of(limit));
+        return new LocalLock(name, backend, owner, workers, threads, Patience.of(limit));
     }
 
     @Override

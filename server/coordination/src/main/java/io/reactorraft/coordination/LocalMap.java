@@ -2,14 +2,9 @@ package io.reactorraft.coordination;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
-import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.proto.Command;
-import io.reactorraft.coordination.proto.Put;
-import io.reactorraft.coordination.proto.Result;
-import io.reactorraft.coordination.proto.Result.Outcome;
+import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.store.Versioned;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -17,26 +12,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /** The keys of one prefix as this process sees them. */
 final class LocalMap<V> implements SharedMap<V> {
-    /** Ends a prefix. A prefix does not have it, so no key belongs to two maps. */
-    static final char SEPARATOR = '\0';
-
     private final String prefix;
     private final Codec<V> codec;
-    private final Group group;
-    private final Views views;
+    private final MapStore store;
+    private final Scheduler signals;
     private final UpdateQueues updates;
 
-    LocalMap(String prefix, Codec<V> codec, Group group, Views views, UpdateQueues updates) {
-        if (prefix.indexOf(SEPARATOR) >= 0) {
+    LocalMap(String prefix, Codec<V> codec, MapStore store, Scheduler signals, UpdateQueues updates) {
+        if (prefix.indexOf(MapStore.SEPARATOR) >= 0) {
             throw new IllegalArgumentException("the prefix of a map has a character 0");
         }
-        this.prefix = prefix + SEPARATOR;
+        this.prefix = prefix + MapStore.SEPARATOR;
         this.codec = codec;
-        this.group = group;
-        this.views = views;
+        this.store = store;
+        this.signals = signals;
         this.updates = updates;
     }
 
@@ -47,7 +40,7 @@ final class LocalMap<V> implements SharedMap<V> {
 
     @Override
     public Mono<Long> put(String key, V value) {
-        return Mono.defer(() -> propose(key, value, null)).map(Result::getNumber);
+        return Mono.defer(() -> propose(key, value, null));
     }
 
     @Override
@@ -79,29 +72,19 @@ final class LocalMap<V> implements SharedMap<V> {
                     }
                     return propose(key, next, before == null ? 0L : (Long) before.revision())
                             .doOnError(RaftException.class, failWaiting)
-                            .filter(result -> result.getOutcome() != Outcome.CHANGED)
-                            .map(result ->
-                                    Optional.ofNullable(next).map(value -> new Entry<>(value, result.getNumber())));
+                            .map(revision -> Optional.ofNullable(next).map(value -> new Entry<>(value, revision)));
                 });
     }
 
-    /** @param revision which the key must have; null: any */
-    private Mono<Result> propose(String key, @Nullable V value, @Nullable Long revision) {
-        Put.Builder put = Put.newBuilder().setKey(prefix + key);
-        if (value != null) {
-            put.setValue(encode(value));
-        }
-        if (revision != null) {
-            put.setRevision(revision);
-        }
-        return group.propose(Command.newBuilder().setPut(put).build());
+    private Mono<Long> propose(String key, @Nullable V value, @Nullable Long revision) {
+        return store.put(prefix + key, value == null ? null : encode(value), revision);
     }
 
     @Override
     public Flux<Map<String, Entry<V>>> watch() {
         return Flux.defer(() -> {
             DecodedMap<V> latest = new DecodedMap<>(ByteString.copyFromUtf8(prefix), this::decode);
-            return views.ofMap(prefix).<Map<String, Entry<V>>>handle((stored, next) -> {
+            return store.follow(prefix).publishOn(signals, 1).<Map<String, Entry<V>>>handle((stored, next) -> {
                 if (latest.follow(stored)) {
                     next.next(latest.entries());
                 }
@@ -110,8 +93,7 @@ final class LocalMap<V> implements SharedMap<V> {
     }
 
     private Mono<Versioned> stored(String key) {
-        byte[] bytes = (prefix + key).getBytes(StandardCharsets.UTF_8);
-        return group.read(Consistency.LINEARIZABLE, state -> state.entries().get(bytes));
+        return store.get(prefix + key);
     }
 
     private ByteString encode(V value) {

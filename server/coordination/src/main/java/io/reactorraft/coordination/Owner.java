@@ -2,8 +2,9 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
-import io.reactorraft.coordination.HeldNames.Request;
+import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.coordination.proto.SessionNews;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
@@ -23,7 +26,7 @@ import reactor.core.publisher.Mono;
  * after the release. So a claim that was cancelled never holds a name. Neither a claim nor its session is given back while work runs under
  * the claim. All state belongs to the owner's thread.
  */
-final class Owner implements SessionKeeper.Listener, StateListener {
+final class Owner implements SessionKeeper.Listener {
     /** Names that a process may have, wait for and give back at a time. */
     static final int MAX_CLAIMS = 150_000;
 
@@ -32,22 +35,28 @@ final class Owner implements SessionKeeper.Listener, StateListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Owner.class);
 
-    private final Group group;
+    private final Backend backend;
     private final Workers workers;
     private final int maxClaims;
     private final SessionKeeper keeper;
     private final CommandQueue commands;
     private final Map<Long, Claim> claims = new LinkedHashMap<>(); // in the order in which they ask
+    private final Disposable.Swap news = Disposables.swap();
     private long numbers;
     private boolean started;
     private volatile boolean ending;
 
-    Owner(Group group, Workers workers, Duration sessionTime, int maxClaims) {
-        this.group = group;
+    Owner(Backend backend, Workers workers, Duration sessionTime, int maxClaims) {
+        this.backend = backend;
         this.workers = workers;
         this.maxClaims = maxClaims;
-        this.keeper = new SessionKeeper(group, workers, sessionTime, this);
-        this.commands = new CommandQueue(group, workers.owner());
+        this.keeper = new SessionKeeper(backend, workers, sessionTime, this);
+        this.commands = new CommandQueue(backend, workers.owner());
+    }
+
+    /** The id of this instance. On any thread. */
+    String id() {
+        return backend.id();
     }
 
     /** The node has caught up with a leader. On any thread. */
@@ -154,7 +163,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
 
     /** No session is opened before the node has caught up with a leader. A read fails with the reason why the node has not. */
     private void explainWait(Claim claim) {
-        Mono<Throwable> obstacle = Mono.defer(() -> group.read(Consistency.LINEARIZABLE, state -> true))
+        Mono<Throwable> obstacle = Mono.defer(() -> backend.ask(Queries.NOTHING, Consistency.LINEARIZABLE))
                 .then(Mono.<Throwable>empty())
                 .onErrorResume(Mono::just)
                 .publishOn(workers.owner())
@@ -171,7 +180,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
                             "Thread '{}' waits for the lock '{}', and {} cannot ask the group: {}",
                             thread.getName(),
                             claim.name(),
-                            group.id(),
+                            backend.id(),
                             why.getMessage()));
         }
     }
@@ -210,7 +219,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
                 claim.refuse(new TimeoutException("the lock '" + claim.name() + "' is not free"));
             }
             case NO_SESSION -> keeper.ended(session);
-            default -> claim.noteTaken(); // the own replica tells when it is granted
+            default -> claim.noteTaken(); // the news of the session tell when it is granted
         }
     }
 
@@ -273,6 +282,9 @@ final class Owner implements SessionKeeper.Listener, StateListener {
     /** Counts all anew. A number that was given up before the group heard of it would be a gap for as long as the session lasts. */
     @Override
     public void opened(long session) {
+        news.update(backend.news(session)
+                .retryWhen(workers.retry())
+                .subscribe(next -> workers.owner().schedule(() -> hear(session, next))));
         List<Claim> all = List.copyOf(claims.values());
         claims.clear();
         for (Claim claim : all) {
@@ -295,6 +307,7 @@ final class Owner implements SessionKeeper.Listener, StateListener {
 
     @Override
     public Mono<Void> lost(long session, RaftException why) {
+        news.update(null);
         commands.clear();
         List<Mono<Void>> working = new ArrayList<>();
         for (Claim claim : List.copyOf(claims.values())) {
@@ -309,40 +322,14 @@ final class Owner implements SessionKeeper.Listener, StateListener {
         return Mono.when(working);
     }
 
-    // On the apply thread, from here on.
-
-    @Override
-    public void granted(Request request, long fence) {
-        if (request.session() == keeper.session()) {
-            workers.owner().schedule(() -> {
-                Claim claim = claims.get(request.number());
-                if (claim != null && claim.session() == request.session()) {
-                    grant(claim, fence);
-                }
-            });
-        }
-    }
-
-    @Override
-    public void ended(long session) {
-        if (session == keeper.session()) {
-            workers.owner().schedule(() -> keeper.ended(session));
-        }
-    }
-
-    @Override
-    public void changed() {}
-
-    @Override
-    public void replaced(CoordinationState state) {
-        long session = keeper.session();
-        if (session == 0) {
-            return;
-        }
-        if (StateListener.hasEnded(session, state)) {
-            ended(session);
-        } else {
-            state.forEachOwner(this::granted);
+    private void hear(long session, SessionNews next) {
+        if (next.hasEnded()) {
+            keeper.ended(session);
+        } else if (next.hasGranted()) {
+            Claim claim = claims.get(next.getGranted().getRequest());
+            if (claim != null && claim.session() == session) {
+                grant(claim, next.getGranted().getFence());
+            }
         }
     }
 }

@@ -2,10 +2,14 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -32,7 +36,9 @@ final class SessionKeeper {
     /** Tries to end one session that may be unanswered at a time. */
     private static final int MAX_ENDS_IN_FLIGHT = 8;
 
-    private final Group group;
+    private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
+
+    private final Backend backend;
     private final Workers workers;
     private final long sessionNanos;
     private final Listener listener;
@@ -62,8 +68,8 @@ final class SessionKeeper {
         Mono<Void> lost(long session, RaftException why);
     }
 
-    SessionKeeper(Group group, Workers workers, Duration sessionTime, Listener listener) {
-        this.group = group;
+    SessionKeeper(Backend backend, Workers workers, Duration sessionTime, Listener listener) {
+        this.backend = backend;
         this.workers = workers;
         this.sessionNanos = sessionTime.toNanos();
         this.listener = listener;
@@ -101,7 +107,7 @@ final class SessionKeeper {
 
     private Mono<Opened> openNext() {
         long sent = workers.nanoTime().getAsLong();
-        return group.propose(Commands.open(group.id(), TimeUnit.NANOSECONDS.toMillis(sessionNanos)))
+        return backend.propose(Commands.open(backend.id(), TimeUnit.NANOSECONDS.toMillis(sessionNanos)))
                 .map(result -> new Opened(result.getNumber(), sent));
     }
 
@@ -118,6 +124,12 @@ final class SessionKeeper {
     private void lose(long id, RaftException why) {
         if (id != session || id == 0) {
             return;
+        }
+        if (!leaves) {
+            LOG.warn(
+                    "{} has lost its session, and with it all its locks and leaderships: {}",
+                    backend.id(),
+                    why.getMessage());
         }
         session = 0;
         nextBeat.update(null);
@@ -144,9 +156,9 @@ final class SessionKeeper {
         Flux.interval(pause, pause, workers.owner())
                 .onBackpressureDrop()
                 .startWith(0L)
-                .flatMap(attempt -> group.propose(Commands.end(id)).onErrorComplete(), MAX_ENDS_IN_FLIGHT)
+                .flatMap(attempt -> backend.propose(Commands.end(id)).onErrorComplete(), MAX_ENDS_IN_FLIGHT)
                 .next()
-                .takeUntilOther(group.ended())
+                .takeUntilOther(backend.ended())
                 .publishOn(workers.owner())
                 .doFinally(end -> settle())
                 .subscribe();
@@ -177,7 +189,7 @@ final class SessionKeeper {
         }
         nextBeat.update(after(sessionNanos / BEATS, () -> beat(id)));
         long sent = workers.nanoTime().getAsLong();
-        group.propose(Commands.beat(id))
+        backend.propose(Commands.beat(id))
                 .flatMap(result -> isKnownHere(id, result))
                 .publishOn(workers.owner())
                 .subscribe(alive -> confirm(id, alive, sent), error -> {
@@ -187,10 +199,10 @@ final class SessionKeeper {
                 });
     }
 
-    /** This replica tells what is granted. So a process whose replica has come to a halt must lose its session. */
+    /** A replica tells what is granted. So a process whose replica, or whose server, has come to a halt must lose its session. */
     private Mono<Boolean> isKnownHere(long id, Result beat) {
         return beat.getOutcome() == Outcome.DONE
-                ? group.read(Consistency.LINEARIZABLE, state -> state.sessions().containsKey(id))
+                ? backend.ask(Queries.session(id), Consistency.LINEARIZABLE).map(Answer::getSessionLives)
                 : Mono.just(false);
     }
 

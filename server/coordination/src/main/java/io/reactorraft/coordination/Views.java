@@ -3,22 +3,20 @@ package io.reactorraft.coordination;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.HeldNames.Request;
+import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.store.SortedTree;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 
-/** Shows parts of the state as they change, on this replica. A subscriber that is slow skips to the latest. */
+/** Shows parts of the state as they change, on this replica. A slow subscriber skips to the latest. Signals on the owner's thread. */
 final class Views implements StateListener {
     /** The topic of leaderships and instances. The topic of a map is its prefix, which ends with the separator. */
     private static final String NAMES = "";
 
     private final Group group;
     private final Workers workers;
-    private final Map<String, Set<FluxSink<Boolean>>> subscribers = new ConcurrentHashMap<>(); // by topic
+    private final Topics<String, Boolean> topics = new Topics<>();
 
     Views(Group group, Workers workers) {
         this.group = group;
@@ -47,8 +45,7 @@ final class Views implements StateListener {
                                 .retryWhen(workers.retry()) // it fails while this replica has halted
                                 .publishOn(workers.owner()),
                         1)
-                .onBackpressureLatest()
-                .publishOn(workers.signals(), 1);
+                .onBackpressureLatest();
         return group.ready()
                 .then(group.read(Consistency.LINEARIZABLE, state -> true).onErrorComplete())
                 .thenMany(answers)
@@ -60,22 +57,14 @@ final class Views implements StateListener {
     private Flux<Boolean> changes(String topic) {
         return Flux.create(
                 sink -> {
-                    subscribers.compute(topic, (same, others) -> {
-                        Set<FluxSink<Boolean>> all = others == null ? ConcurrentHashMap.newKeySet() : others;
-                        all.add(sink);
-                        return all;
-                    });
-                    sink.onDispose(() -> subscribers.computeIfPresent(topic, (same, all) -> {
-                        all.remove(sink);
-                        return all.isEmpty() ? null : all;
-                    }));
+                    sink.onDispose(topics.add(topic, sink)::run);
                     sink.next(true);
                 },
                 FluxSink.OverflowStrategy.LATEST);
     }
 
     private void tell(String topic) {
-        subscribers.getOrDefault(topic, Set.of()).forEach(sink -> sink.next(true));
+        topics.tell(topic, true);
     }
 
     @Override
@@ -91,7 +80,7 @@ final class Views implements StateListener {
 
     @Override
     public void entryChanged(String key) {
-        int end = key.indexOf(LocalMap.SEPARATOR);
+        int end = key.indexOf(MapStore.SEPARATOR);
         if (end >= 0) {
             tell(key.substring(0, end + 1));
         }
@@ -99,6 +88,6 @@ final class Views implements StateListener {
 
     @Override
     public void replaced(CoordinationState state) {
-        subscribers.keySet().forEach(this::tell);
+        topics.followed().forEach(this::tell);
     }
 }

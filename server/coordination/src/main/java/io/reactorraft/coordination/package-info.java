@@ -4,12 +4,11 @@
  *
  * <pre>
  *   what the application calls, on any thread
- *     the entry            Coordination; LocalCoordination
+ *     the entry            Coordination, RemoteCoordination; LocalCoordination
  *     locks                FencedLock, Grant; LocalLock, BlockingLock, ThreadHolds
  *     leaderships          Election; LocalElection, Leaderships
  *     the shared map       SharedMap, Entry; LocalMap, DecodedMap, UpdateQueues
  *     work under a name    Work, CancelThreads
- *     streams of changes   Views
  *   this process as an owner, on the owner's thread
  *     its session          SessionKeeper
  *     its requests         Owner, Claim, Patience, CommandQueue
@@ -21,12 +20,16 @@
  *     sessions             OwnerSession, RequestNumbers, ClosedRequests, NumberRanges
  *     fences and ids       Numbers
  *     snapshots, hash      StateWriter, StateReader, StateHash
- *   the tie to the node    Group, PartGroup, Attachment, StateListener
+ *     queries              Queries
+ *   a replica as a backend
+ *     what a process asks  ReplicaBackend, Views, SessionFeeds, Topics
+ *     the tie to the node  Group, PartGroup, Attachment, StateListener
  *   threads                BlockHoundRules; Workers
  * </pre>
  *
- * <p>The package stays whole. {@code Coordination} makes both the state and the owner, and the owner and the server's clients read the
- * state directly. A split into packages would make the state's classes public.
+ * <p>The first two groups know the state only through a {@link io.reactorraft.coordination.backend.Backend}, so they also serve a client
+ * of servers. The package stays whole, because {@code Coordination} makes both the state and the owner. A split into packages would make
+ * the classes of both public.
  */
 @NullMarked
 package io.reactorraft.coordination;

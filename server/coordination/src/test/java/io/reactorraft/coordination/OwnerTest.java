@@ -41,7 +41,8 @@ class OwnerTest {
 
     @Test
     void hasSoManyClaims() {
-        Owner owner = new Owner(group, workers, Duration.ofSeconds(15), 2);
+        Owner owner = new Owner(
+                new ReplicaBackend(group, workers, LocalCoordination.SESSION_TIME), workers, Duration.ofSeconds(15), 2);
         owner.start();
         Claim first = owner.claim(new Claim(Kind.LOCK, "a", Patience.UNLIMITED, null));
         owner.claim(new Claim(Kind.LOCK, "b", Patience.UNLIMITED, null));
@@ -58,7 +59,11 @@ class OwnerTest {
 
     @Test
     void asksSoMuchAtATime() {
-        Owner owner = new Owner(group, workers, Duration.ofSeconds(15), Owner.MAX_CLAIMS);
+        Owner owner = new Owner(
+                new ReplicaBackend(group, workers, LocalCoordination.SESSION_TIME),
+                workers,
+                Duration.ofSeconds(15),
+                Owner.MAX_CLAIMS);
         owner.start();
         for (int i = 0; i < 2 * CommandQueue.MAX_IN_FLIGHT; i++) {
             owner.claim(new Claim(Kind.LOCK, "lock " + i, Patience.UNLIMITED, null));

@@ -29,7 +29,11 @@ class SessionKeeperTest {
     @ValueSource(ints = {0, 8, 11})
     void aSessionThatOpenedSlowlyIsKept(int secondsToOpen) {
         Group group = new SlowGroup(Duration.ofSeconds(secondsToOpen));
-        SessionKeeper keeper = new SessionKeeper(group, workers, Duration.ofSeconds(15), new Recording());
+        SessionKeeper keeper = new SessionKeeper(
+                new ReplicaBackend(group, workers, LocalCoordination.SESSION_TIME),
+                workers,
+                Duration.ofSeconds(15),
+                new Recording());
 
         keeper.open();
         time.advanceTimeBy(Duration.ofMinutes(1));

@@ -71,7 +71,11 @@ class WaitsTest {
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         logger.addAppender(logged);
-        Owner owner = new Owner(group, group.workers(), LocalCoordination.SESSION_TIME, 1);
+        Owner owner = new Owner(
+                new ReplicaBackend(group, group.workers(), LocalCoordination.SESSION_TIME),
+                group.workers(),
+                LocalCoordination.SESSION_TIME,
+                1);
         owner.claim(new Claim(Kind.LOCK, "stock", Patience.UNLIMITED, new Thread(() -> {}, "init")));
 
         group.pass(Owner.SILENT_WAIT.plus(VirtualGroup.TIME_TO_FAIL));

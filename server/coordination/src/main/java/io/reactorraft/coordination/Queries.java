@@ -1,0 +1,76 @@
+package io.reactorraft.coordination;
+
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.proto.Answer;
+import io.reactorraft.coordination.proto.HolderQuery;
+import io.reactorraft.coordination.proto.InstancesQuery;
+import io.reactorraft.coordination.proto.Kind;
+import io.reactorraft.coordination.proto.Query;
+import java.util.List;
+
+/** Makes queries, and answers them from the state, on the apply thread. */
+final class Queries {
+    /** Shows whether the group can be read. */
+    static final Query NOTHING = Query.getDefaultInstance();
+
+    /** The members of the group that have a session. A client asks for the clients of its namespace instead. */
+    static final Query INSTANCES =
+            Query.newBuilder().setInstances(InstancesQuery.getDefaultInstance()).build();
+
+    private Queries() {}
+
+    static Query session(long id) {
+        return Query.newBuilder().setSession(id).build();
+    }
+
+    static Query holder(Kind kind, String name) {
+        return Query.newBuilder()
+                .setHolder(HolderQuery.newBuilder().setKind(kind).setName(name))
+                .build();
+    }
+
+    /** A client of a later version may ask for more than this version knows. */
+    static boolean isKnown(Query query) {
+        return query.getUnknownFields().asMap().isEmpty() && query.getHolder().getKind() != Kind.UNRECOGNIZED;
+    }
+
+    static RaftException unknown() {
+        return new RaftException.Rejected("this member does not know the query: upgrade the member");
+    }
+
+    /** The query must be {@linkplain #isKnown known}. */
+    static Answer answer(CoordinationState state, Query query) {
+        Answer.Builder answer = Answer.newBuilder();
+        return switch (query.getSubjectCase()) {
+            case SESSION ->
+                answer.setSessionLives(state.sessions().containsKey(query.getSession()))
+                        .build();
+            case HOLDER -> holder(state, query.getHolder());
+            case INSTANCES ->
+                answer.addAllInstances(instances(state, query.getInstances())).build();
+            case SUBJECT_NOT_SET -> answer.build();
+        };
+    }
+
+    private static Answer holder(CoordinationState state, HolderQuery query) {
+        HeldNames.Holding held = state.names(query.getKind()).get(query.getName());
+        OwnerSession session =
+                held == null ? null : state.sessions().get(held.owner().session());
+        return held == null || session == null
+                ? Answer.getDefaultInstance()
+                : Answer.newBuilder()
+                        .setHolder(session.instance())
+                        .setFence(held.fence())
+                        .build();
+    }
+
+    private static List<String> instances(CoordinationState state, InstancesQuery query) {
+        return state.sessions().values().stream()
+                .filter(session -> session.client() == query.getClients())
+                .map(OwnerSession::instance)
+                .filter(id -> id.startsWith(query.getPrefix()))
+                .sorted()
+                .distinct()
+                .toList();
+    }
+}

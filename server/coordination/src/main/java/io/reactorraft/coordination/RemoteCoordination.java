@@ -1,0 +1,29 @@
+package io.reactorraft.coordination;
+
+import io.reactorraft.coordination.backend.Backend;
+import java.time.Duration;
+
+/** The door through which the client of a server gets its {@link Coordination}. Not for applications. */
+public final class RemoteCoordination {
+    /** Time without a heartbeat until a process counts as gone, unless the application sets another. */
+    public static final Duration SESSION_TIME = LocalCoordination.SESSION_TIME;
+
+    /** Bytes of one value of a shared map. */
+    public static final int MAX_VALUE_BYTES = Limits.MAX_VALUE_BYTES;
+
+    /** Characters of a key of a shared map, with the name of the map. */
+    public static final int MAX_KEY = Limits.MAX_NAME;
+
+    private RemoteCoordination() {}
+
+    /** Opens a session once the backend is ready, and ends with the backend. */
+    public static Coordination over(Backend backend, Duration sessionTime) {
+        return new LocalCoordination(backend, Workers.start(backend.id()), requireSessionTime(sessionTime)).start();
+    }
+
+    /** Answers the time, or throws an {@link IllegalArgumentException} if a client cannot have a session of this time. */
+    public static Duration requireSessionTime(Duration time) {
+        LocalCoordination.requireSessionTime(time, Duration.ofMillis(Limits.MIN_CLIENT_SESSION_MILLIS));
+        return time;
+    }
+}
