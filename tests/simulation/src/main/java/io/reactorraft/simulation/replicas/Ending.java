@@ -140,15 +140,24 @@ final class Ending {
                 }
             }
         }
-        List<String> revoked = List.of(Machine.values()).stream()
+        List<Oracle.Revoked> revoked = List.of(Machine.values()).stream()
                 .flatMap(machine -> group.oracle().revokedAnswers(machine, stateOf(first, machine)).stream())
                 .toList();
         if (!revoked.isEmpty()) {
             group.count(Reached.ACKNOWLEDGEMENT_UNDONE);
-            if (group.replicas().stream().noneMatch(each -> each.hasToldOfUndoneWrite() || each.wasReplaced())) {
-                world.violation("lost in silence: " + revoked.get(0) + ", and no member has raised an alarm");
-            }
         }
+        if (group.replicas().stream().noneMatch(Replica::hasToldOfUndoneWrite)) {
+            revoked.stream()
+                    .filter(answer -> !isForgotten(answer.source()))
+                    .forEach(answer ->
+                            world.violation("lost in silence: " + answer.words() + ", and no member has raised an alarm"));
+        }
+    }
+
+    /** Only the member that gave an answer has to raise the alarm, and cannot once it was replaced. */
+    private boolean isForgotten(Oracle.Source source) {
+        return group.replicas().stream()
+                .anyMatch(replica -> source.members().contains(replica.id()) && replica.wasReplacedSince(source.nanos()));
     }
 
     private static Line stateOf(Replica replica, Machine machine) {

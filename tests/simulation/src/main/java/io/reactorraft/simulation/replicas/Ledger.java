@@ -73,6 +73,7 @@ class Ledger implements StateMachine<Long, Long> {
             throw new IllegalStateException("the ledger fails on command " + command.id());
         }
         state = state.then(command.id(), entry.index(), entry.time().toEpochMilli());
+        oracle.computed(replica.id(), state);
         return state.hash();
     }
 

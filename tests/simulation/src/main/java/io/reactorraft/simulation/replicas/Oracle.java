@@ -32,13 +32,20 @@ final class Oracle {
     private final List<Sight> sights = new ArrayList<>();
     private final List<Answer> answers = new ArrayList<>();
     private final List<Long> skips = new ArrayList<>(); // that were acknowledged
+    private final Map<Long, Set<String>> computers = new HashMap<>(); // by the hash of a state
     private long answeredUpTo;
 
     /** A state that has to be right for all entries below {@code index}. */
     private record Sight(String member, String occasion, Machine machine, long index, Line state) {}
 
     /** A client was told that the state had this hash after the command at {@code index}. */
-    private record Answer(String member, String what, Machine machine, long index, long hash) {}
+    private record Answer(String member, String what, Machine machine, long index, long hash, Source source) {}
+
+    /** When an answer was given, and the members one of which has computed it. */
+    record Source(Set<String> members, long nanos) {}
+
+    /** An answer that a skip has made untrue. */
+    record Revoked(Source source, String words) {}
 
     Oracle(SimulatedWorld world, CommittedLog log) {
         this.world = world;
@@ -68,6 +75,17 @@ final class Oracle {
         sights.add(new Sight(member, "applies", command.machine(), index, state));
     }
 
+    /** A state machine has applied a command, and has this state now. */
+    void computed(String member, Line state) {
+        computers.computeIfAbsent(state.hash(), hash -> new HashSet<>()).add(member);
+    }
+
+    /** A member that has not computed a result passes on the result of another. */
+    private Source sourceOfResult(String member, long hash) {
+        Set<String> computed = computers.getOrDefault(hash, Set.of());
+        return new Source(computed.contains(member) ? Set.of(member) : Set.copyOf(computed), world.now());
+    }
+
     void acknowledged(String member, Command command, Applied<Long> applied) {
         world.tell(member, () -> "acknowledges command " + command.id() + " at index " + applied.index());
         if (indexes.getOrDefault(command.id(), 0L) != applied.index()) {
@@ -75,7 +93,7 @@ final class Oracle {
                     + ", where no replica has applied it");
         }
         acknowledged.add(command.id());
-        answers.add(new Answer(member, "acknowledged", command.machine(), applied.index(), applied.result()));
+        answers.add(new Answer(member, "acknowledged", command.machine(), applied.index(), applied.result(), sourceOfResult(member, applied.result())));
         answered(applied.index());
     }
 
@@ -103,7 +121,7 @@ final class Oracle {
                     .filter(line -> skips.subList(0, skipsBefore).contains(line.index()))
                     .forEach(line -> world.violation(member + " reads " + line + " after its skip was acknowledged"));
             sights.add(new Sight(member, "answers a read before", machine, Math.max(least, state.index()) + 1, state));
-            answers.add(new Answer(member, "answered a read with", machine, state.index(), state.hash()));
+            answers.add(new Answer(member, "answered a read with", machine, state.index(), state.hash(), new Source(Set.of(member), world.now())));
             answered(state.index());
         };
     }
@@ -159,15 +177,15 @@ final class Oracle {
         return null;
     }
 
-    /** The answers that this last state of a state machine contradicts, in words. */
-    List<String> revokedAnswers(Machine machine, Line last) {
+    /** The answers that this last state of a state machine contradicts. */
+    List<Revoked> revokedAnswers(Machine machine, Line last) {
         Map<Long, Long> hashes = new HashMap<>(Map.of(Line.NONE.index(), Line.NONE.hash()));
         last.all().forEach(line -> hashes.put(line.index(), line.hash()));
         return answers.stream()
                 .filter(answer ->
                         answer.machine == machine && !Long.valueOf(answer.hash).equals(hashes.get(answer.index)))
-                .map(answer -> answer.member + " " + answer.what + " index " + answer.index + ", "
-                        + (hashes.containsKey(answer.index) ? "whose result has changed" : "which is gone"))
+                .map(answer -> new Revoked(answer.source, answer.member + " " + answer.what + " index " + answer.index + ", "
+                        + (hashes.containsKey(answer.index) ? "whose result has changed" : "which is gone")))
                 .toList();
     }
 

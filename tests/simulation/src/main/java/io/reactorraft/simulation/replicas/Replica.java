@@ -28,7 +28,7 @@ final class Replica {
     private SimulatedHost host;
     private boolean isFounder = true;
     private boolean isBeingReplaced;
-    private boolean wasReplaced;
+    private long replacedNanos = -1;
     private @Nullable RaftNode<?, ?> node;
     private boolean hasEnded;
     private boolean hasToldOfUndoneWrite;
@@ -77,9 +77,9 @@ final class Replica {
                 || (node != null && node.status().alarms().stream().anyMatch(Replica::tellsOfUndoneWrite));
     }
 
-    /** Whether the operator has thrown its disk away, and with it all that it knew of its acknowledgements. */
-    boolean wasReplaced() {
-        return wasReplaced;
+    /** Whether the operator has thrown its disk away since then, and with it all that it knew of its acknowledgements. */
+    boolean wasReplacedSince(long nanos) {
+        return replacedNanos >= nanos;
     }
 
     static boolean tellsOfUndoneWrite(Alarm alarm) {
@@ -173,7 +173,7 @@ final class Replica {
     /** Starts it on an empty disk, from which it joins the group. */
     void startEmpty() {
         crash();
-        wasReplaced = true;
+        replacedNanos = world.now();
         host = world.newHost(id());
         snapshotWithoutApplication = 0;
         isFounder = false;

@@ -117,8 +117,21 @@ class OracleTest {
 
         assertThat(oracle.revokedAnswers(MACHINE, afterBoth)).isEmpty();
         assertThat(oracle.revokedAnswers(MACHINE, withoutFirst))
+                .extracting(Oracle.Revoked::words)
                 .containsExactly(
                         "n1 acknowledged index 1, which is gone", "n1 acknowledged index 2, whose result has changed");
+    }
+
+    @Test
+    void anAnswerComesFromTheMemberThatHasComputedIt() {
+        oracle.computed("n1", afterFirst);
+        oracle.acknowledged("n2", first, new Applied<>(1, 1, afterFirst.hash()));
+        oracle.computed("n3", afterFirst);
+        oracle.acknowledged("n3", first, new Applied<>(1, 1, afterFirst.hash()));
+
+        assertThat(oracle.revokedAnswers(MACHINE, withoutFirst))
+                .extracting(answer -> answer.source().members())
+                .containsExactly(Set.of("n1"), Set.of("n3"));
     }
 
     private void skipFirst() {
