@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-coordination</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
     </dependency>
     <dependency>
@@ -60,10 +64,11 @@
         <configuration>
           <filters combine.children="append">
             <filter>
-              <!-- The doors to the core's hidden parts stand in its package, which is described there. -->
+              <!-- The doors to hidden parts stand in the packages of the product, which are described there. -->
               <artifact>io.reactorraft:raft-simulation</artifact>
               <excludes>
                 <exclude>io/reactorraft/core/package-info.class</exclude>
+                <exclude>io/reactorraft/coordination/package-info.class</exclude>
               </excludes>
             </filter>
           </filters>

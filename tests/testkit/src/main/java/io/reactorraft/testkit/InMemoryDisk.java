@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -27,8 +28,18 @@ public final class InMemoryDisk {
     private final Map<Path, Directory> directories = new HashMap<>();
     private final Map<Path, Map<String, InMemorySnapshot>> snapshots = new HashMap<>();
     private final List<Pending> pending = new ArrayList<>();
+    private final LongSupplier dataIds;
     private boolean held;
     private boolean full;
+
+    /** An empty disk. */
+    public InMemoryDisk() {
+        this(DATA_IDS::incrementAndGet);
+    }
+
+    InMemoryDisk(LongSupplier dataIds) {
+        this.dataIds = dataIds;
+    }
 
     /** From now on there is no room for entries, but for changes of the configuration. */
     public synchronized void fill() {
@@ -133,8 +144,8 @@ public final class InMemoryDisk {
     }
 
     /** No two directories have the same id, on whichever disks they lie. */
-    private static ByteString dataId() {
-        return ByteString.copyFrom(ByteBuffer.allocate(16).putLong(8, DATA_IDS.incrementAndGet()));
+    private ByteString dataId() {
+        return ByteString.copyFrom(ByteBuffer.allocate(16).putLong(8, dataIds.getAsLong()));
     }
 
     /** A write and its promise. */

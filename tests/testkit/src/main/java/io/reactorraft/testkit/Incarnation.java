@@ -13,6 +13,7 @@ final class Incarnation {
     private boolean dead;
     private long stoppedUntilNanos;
     private long stoodStillNanos;
+    private long suspendedNanos;
 
     Incarnation(VirtualTime time, long driftPartsPerMillion, long wallSkewMillis) {
         this.time = time;
@@ -36,6 +37,18 @@ final class Incarnation {
         stoodStillNanos += stoppedForNanos() - before;
     }
 
+    /** As {@link #pause}, and the monotonic clock does not count that time. */
+    void suspend(long nanos) {
+        long before = stoppedForNanos();
+        pause(nanos);
+        suspendedNanos += stoppedForNanos() - before;
+    }
+
+    /** The time that the monotonic clock has not counted. */
+    long suspendedNanos() {
+        return suspendedNanos;
+    }
+
     /** For how long it has stood still since its start, what is still to come included. */
     long stoodStillNanos() {
         return stoodStillNanos;
@@ -48,11 +61,11 @@ final class Incarnation {
 
     /** The monotonic clock of this process. */
     long nanoTime() {
-        return time.now() + scaled(time.now());
+        return time.now() + scaled(time.now()) - suspendedNanos;
     }
 
     long wallMillis() {
-        return 1_700_000_000_000L + wallSkewMillis + TimeUnit.NANOSECONDS.toMillis(nanoTime());
+        return 1_700_000_000_000L + wallSkewMillis + TimeUnit.NANOSECONDS.toMillis(nanoTime() + suspendedNanos);
     }
 
     /** How long a delay of this process really takes: a fast clock is early. */

@@ -18,6 +18,7 @@ public final class SimulatedWorld {
     private final Story story;
     private final Safety safety;
     private final SimulatedNetwork network;
+    private final AddressSpace addresses;
     private int disks;
 
     /** {@code listener} is told every step; null: nobody is. */
@@ -27,6 +28,24 @@ public final class SimulatedWorld {
         safety = new Safety(story, id -> new DurableLog(), id -> List.<ConfState>of());
         safety.end(); // the paper's properties are the subject of SimulatedCluster
         network = new SimulatedNetwork(time, dice.fork(1), safety, story);
+        addresses = new AddressSpace(dice.fork(0));
+    }
+
+    /**
+     * A process without a disk. It reaches other such processes, and no {@link #newHost host}.
+     *
+     * @param address no process that runs may have it
+     * @param skewMillis how far its wall clock is ahead
+     */
+    public SimulatedProcess newProcess(String address, long skewMillis) {
+        SimulatedProcess process = new SimulatedProcess(address, skewMillis, time, addresses, dice.fork(++disks + 1L));
+        addresses.add(process);
+        return process;
+    }
+
+    /** The longest time that data takes from one {@link #newProcess process} to another. */
+    public void longestTravel(long nanos) {
+        addresses.longestTravel(nanos);
     }
 
     /** A machine with an empty disk. It takes the place of an earlier machine of this id, which must have crashed. */

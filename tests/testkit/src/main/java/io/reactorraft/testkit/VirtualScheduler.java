@@ -89,8 +89,21 @@ final class VirtualScheduler implements Scheduler {
                 return schedule(task);
             }
             Task later = accept(task);
-            happenAfter(process.realDelay(unit.toNanos(delay)) + dice.below(lagNanos), later);
+            wake(process.realDelay(unit.toNanos(delay)) + dice.below(lagNanos), later);
             return later;
+        }
+
+        /** A timer does not count the time for which the process is suspended. */
+        private void wake(long nanos, Task task) {
+            long dueNanos = time.now() + nanos - process.suspendedNanos();
+            happenAfter(nanos, () -> {
+                long left = dueNanos + process.suspendedNanos() - time.now();
+                if (left > 0) {
+                    wake(left, task);
+                } else {
+                    task.run();
+                }
+            });
         }
 
         @Override

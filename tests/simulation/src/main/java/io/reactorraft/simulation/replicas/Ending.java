@@ -149,15 +149,16 @@ final class Ending {
         if (group.replicas().stream().noneMatch(Replica::hasToldOfUndoneWrite)) {
             revoked.stream()
                     .filter(answer -> !isForgotten(answer.source()))
-                    .forEach(answer ->
-                            world.violation("lost in silence: " + answer.words() + ", and no member has raised an alarm"));
+                    .forEach(answer -> world.violation(
+                            "lost in silence: " + answer.words() + ", and no member has raised an alarm"));
         }
     }
 
     /** Only the member that gave an answer has to raise the alarm, and cannot once it was replaced. */
     private boolean isForgotten(Oracle.Source source) {
         return group.replicas().stream()
-                .anyMatch(replica -> source.members().contains(replica.id()) && replica.wasReplacedSince(source.nanos()));
+                .anyMatch(
+                        replica -> source.members().contains(replica.id()) && replica.wasReplacedSince(source.nanos()));
     }
 
     private static Line stateOf(Replica replica, Machine machine) {

@@ -93,7 +93,13 @@ final class Oracle {
                     + ", where no replica has applied it");
         }
         acknowledged.add(command.id());
-        answers.add(new Answer(member, "acknowledged", command.machine(), applied.index(), applied.result(), sourceOfResult(member, applied.result())));
+        answers.add(new Answer(
+                member,
+                "acknowledged",
+                command.machine(),
+                applied.index(),
+                applied.result(),
+                sourceOfResult(member, applied.result())));
         answered(applied.index());
     }
 
@@ -121,7 +127,13 @@ final class Oracle {
                     .filter(line -> skips.subList(0, skipsBefore).contains(line.index()))
                     .forEach(line -> world.violation(member + " reads " + line + " after its skip was acknowledged"));
             sights.add(new Sight(member, "answers a read before", machine, Math.max(least, state.index()) + 1, state));
-            answers.add(new Answer(member, "answered a read with", machine, state.index(), state.hash(), new Source(Set.of(member), world.now())));
+            answers.add(new Answer(
+                    member,
+                    "answered a read with",
+                    machine,
+                    state.index(),
+                    state.hash(),
+                    new Source(Set.of(member), world.now())));
             answered(state.index());
         };
     }
@@ -184,8 +196,10 @@ final class Oracle {
         return answers.stream()
                 .filter(answer ->
                         answer.machine == machine && !Long.valueOf(answer.hash).equals(hashes.get(answer.index)))
-                .map(answer -> new Revoked(answer.source, answer.member + " " + answer.what + " index " + answer.index + ", "
-                        + (hashes.containsKey(answer.index) ? "whose result has changed" : "which is gone")))
+                .map(answer -> new Revoked(
+                        answer.source,
+                        answer.member + " " + answer.what + " index " + answer.index + ", "
+                                + (hashes.containsKey(answer.index) ? "whose result has changed" : "which is gone")))
                 .toList();
     }
 
