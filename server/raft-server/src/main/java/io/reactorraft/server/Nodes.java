@@ -8,11 +8,12 @@ import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.rsocket.RSocketTransport;
+import io.reactorraft.server.api.RulesInForce;
 import io.reactorraft.server.trace.TraceLog;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.wal.ChronicleLogStore;
 import io.reactorraft.wal.WalConfig;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /** Makes the node of a member; a seam, so that the server can be tested around one that does as it is told. */
 @FunctionalInterface
@@ -21,18 +22,18 @@ interface Nodes {
     /**
      * A node that is not yet started.
      *
-     * @param httpUrl what other members should tell clients of this one; null: nothing
+     * @param tags where clients reach this member, for other members to tell
      * @param metrics what it records into
      * @throws IllegalArgumentException where the configuration contradicts itself
      */
     RaftNode<Command, Result> create(
-            ServerConfig config, @Nullable String httpUrl, KeyValueStore store, ServedState locks, RaftMetrics metrics);
+            ServerConfig config, Map<String, String> tags, KeyValueStore store, ServedState locks, RaftMetrics metrics);
 
     /** With this transport, which the caller closes, and the log on the class path. */
     static Nodes real(RSocketTransport transport) {
-        return (config, httpUrl, store, locks, metrics) -> {
+        return (config, tags, store, locks, metrics) -> {
             RaftNodeBuilder<Command, Result> builder = RaftNode.builder(config.id(), store)
-                    .part("coordination", locks)
+                    .part(RulesInForce.PART, locks)
                     .dataDir(config.dataDir())
                     .clusterId(config.clusterId())
                     .members(config.initialCluster())
@@ -64,9 +65,7 @@ interface Nodes {
             if (force != null) {
                 builder.forceNewCluster(force.nodeId(), force.lastIndex(), force.report());
             }
-            if (httpUrl != null) {
-                builder.tag("http", httpUrl);
-            }
+            tags.forEach(builder::tag);
             return builder.build();
         };
     }

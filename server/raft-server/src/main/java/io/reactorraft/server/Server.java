@@ -26,6 +26,7 @@ import io.reactorraft.server.rsocket.RSocketFace;
 import io.reactorraft.spi.StartRefusedException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -167,8 +168,10 @@ public final class Server {
     }
 
     private RaftNode<Command, Result> create(HttpApi opened) {
+        RSocketFace face = rsocket.get();
+        Map<String, String> tags = MemberTags.of(config, opened.address(), face == null ? null : face.address());
         try {
-            return nodes.create(config, httpUrl(opened.address()), store, locks, metrics.node());
+            return nodes.create(config, tags, store, locks, metrics.node());
         } catch (IllegalArgumentException contradictory) {
             throw new WrongConfigurationException(contradictory);
         }
@@ -194,15 +197,6 @@ public final class Server {
                 "cannot listen for " + what + " at " + listen + " (" + why + "): "
                         + (why.contains("in use") ? "end the process that does, or set " : "set another ") + flag,
                 error);
-    }
-
-    private @Nullable String httpUrl(HostPort bound) {
-        String scheme = config.ports().security().clients() == null ? "http://" : "https://";
-        HostPort advertise = config.httpAdvertise();
-        if (advertise != null) {
-            return scheme + advertise;
-        }
-        return bound.isWildcard() ? null : scheme + bound;
     }
 
     /** Who leads, as this member sees it; see {@link RaftNode#leadership}. Only once started. */

@@ -103,17 +103,22 @@ public record ServerConfig(
      * Ports that are open only where they are asked for.
      *
      * @param rsocket where it listens for RSocket clients; null: nowhere
+     * @param rsocketAdvertise where those clients reach it; null: where it listens
      * @param metrics where it shows probes and metrics alone; null: nowhere
      * @param httpHosts further names that HTTP requests may be for
      * @param security what guards all ports but that of metrics
      */
     public record Ports(
-            @Nullable HostPort rsocket, @Nullable HostPort metrics, Set<String> httpHosts, SecurityFiles security) {
+            @Nullable HostPort rsocket,
+            @Nullable HostPort rsocketAdvertise,
+            @Nullable HostPort metrics,
+            Set<String> httpHosts,
+            SecurityFiles security) {
 
         public Ports {
             httpHosts = Set.copyOf(httpHosts);
         }
 
-        public static final Ports NONE = new Ports(null, null, Set.of(), SecurityFiles.NONE);
+        public static final Ports NONE = new Ports(null, null, null, Set.of(), SecurityFiles.NONE);
     }
 }

@@ -64,6 +64,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
     private volatile boolean leaseReads;
     private volatile Peer.@Nullable Contact contact;
     private volatile List<Alarm> alarms = List.of();
+    private volatile RaftStatus.Part part = new RaftStatus.Part("coordination", 2, List.of());
     private long index;
 
     public FakeNode(KeyValueStore store) {
@@ -134,6 +135,11 @@ public final class FakeNode implements RaftNode<Command, Result> {
         alarms = List.of(now);
     }
 
+    /** The version of the coordination from now on, and who keeps the group from the latest version. */
+    public void rules(int version, String... heldUpBy) {
+        part = new RaftStatus.Part("coordination", version, List.of(heldUpBy));
+    }
+
     /** How fresh the last read had to be. */
     public @Nullable Consistency lastConsistency() {
         return lastConsistency;
@@ -180,6 +186,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
                                 null)),
                 alarms,
                 new RaftStatus.Timers(Duration.ofMillis(1_500), leads ? Duration.ofMillis(100) : null),
+                List.of(part),
                 System.nanoTime() - silence.toNanos());
     }
 

@@ -19,7 +19,7 @@ public final class FakeServers {
 
     /** The same behind these files. */
     public static Server whole(SecurityFiles security) {
-        return new Server(config(security), "1.2.3", (ignored, url, store, locks, metrics) -> {
+        return new Server(config(security), "1.2.3", (ignored, tags, store, locks, metrics) -> {
             FakeNode node = new FakeNode(store, locks);
             node.time(Instant.now());
             return node;
@@ -28,7 +28,7 @@ public final class FakeServers {
 
     /** A server on a free port, not yet started. */
     public static Server around(FakeNode node) {
-        return new Server(config(SecurityFiles.NONE), "1.2.3", (ignored, url, store, locks, metrics) -> node);
+        return new Server(config(SecurityFiles.NONE), "1.2.3", (ignored, tags, store, locks, metrics) -> node);
     }
 
     static ServerConfig config(SecurityFiles security) {
@@ -42,7 +42,7 @@ public final class FakeServers {
                 null,
                 List.of(Member.voter("n1", "127.0.0.1:7001")),
                 ServerConfig.Timing.DEFAULTS,
-                new ServerConfig.Ports(null, null, Set.of(), security),
+                new ServerConfig.Ports(null, null, null, Set.of(), security),
                 ServerConfig.Snapshots.DEFAULTS,
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,

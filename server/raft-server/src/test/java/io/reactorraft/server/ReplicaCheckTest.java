@@ -99,7 +99,7 @@ class ReplicaCheckTest {
     private Running start() {
         List<Running> made = new ArrayList<>();
         Server server =
-                new Server(FakeServers.config(SecurityFiles.NONE), "1.2.3", (ignored, url, store, locks, metrics) -> {
+                new Server(FakeServers.config(SecurityFiles.NONE), "1.2.3", (ignored, tags, store, locks, metrics) -> {
                     FakeNode node = new FakeNode(store, locks);
                     made.add(new Running(node, store, locks, node.clientSessions()));
                     return node;

@@ -189,8 +189,8 @@ class ServerTest {
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
                 null);
-        return new Server(config, "1.2.3", (ignored, url, store, locks, metrics) -> {
-            toldUrl.set(url);
+        return new Server(config, "1.2.3", (ignored, tags, store, locks, metrics) -> {
+            toldUrl.set(tags.get("http"));
             return node;
         });
     }

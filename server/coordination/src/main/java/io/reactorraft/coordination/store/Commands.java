@@ -6,6 +6,7 @@ import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.coordination.store.proto.Delete;
 import io.reactorraft.coordination.store.proto.HashReport;
 import io.reactorraft.coordination.store.proto.HashRequest;
+import io.reactorraft.coordination.store.proto.Numbered;
 import io.reactorraft.coordination.store.proto.Put;
 import io.reactorraft.coordination.store.proto.SettingsChange;
 import java.util.Collection;
@@ -18,6 +19,9 @@ public final class Commands {
 
     /** The largest value, in bytes; with the longest key it stays below the 1.5 MiB that a proposal may have. */
     public static final int MAX_VALUE_BYTES = 1 << 20;
+
+    /** How far the number of a change may be beyond the numbers that its writer has settled. Replicas must agree on it. */
+    public static final int WRITER_WINDOW = 16_384;
 
     private static final Condition NONE = Condition.getDefaultInstance();
 
@@ -46,6 +50,31 @@ public final class Commands {
     /** The same change, to be made once however often it is proposed; the key is that of {@link IdempotencyKey}. */
     public static Command once(ByteString idempotencyKey, Command change) {
         return change.toBuilder().setIdempotencyKey(idempotencyKey).build();
+    }
+
+    /** Begins a writer, whose id was never used. Earlier releases halt at this command, so all members must know it. */
+    public static Command openWriter(long writer) {
+        return Command.newBuilder().setOpenWriter(writer).build();
+    }
+
+    /** Ends a writer. Earlier releases halt at this command. */
+    public static Command closeWriter(long writer) {
+        return Command.newBuilder().setCloseWriter(writer).build();
+    }
+
+    /**
+     * The same put or delete, to be made once however often it is proposed. Earlier releases halt at this command.
+     *
+     * @param settled the writer will not ask again for this number, or a lower one
+     */
+    public static Command numbered(long writer, long number, long settled, Command change) {
+        return Command.newBuilder()
+                .setNumbered(Numbered.newBuilder()
+                        .setWriter(writer)
+                        .setNumber(number)
+                        .setSettled(settled)
+                        .setChange(change))
+                .build();
     }
 
     /** Sets what the store depends on; {@link StoreSettings#refusal} tells beforehand what would come of it. */

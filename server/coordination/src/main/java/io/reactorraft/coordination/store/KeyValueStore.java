@@ -15,9 +15,11 @@ import io.reactorraft.coordination.store.proto.Result.Outcome;
 import io.reactorraft.coordination.store.proto.Settings;
 import io.reactorraft.coordination.store.proto.SettingsChange;
 import io.reactorraft.coordination.store.proto.SnapshotHeader;
+import io.reactorraft.coordination.store.proto.StoredWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -38,6 +40,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     private final Contents contents = new Contents();
     private final Retries retries = new Retries();
+    private final Writers writers = new Writers();
     private final Hashes hashes = new Hashes();
     private final LongSupplier hashOfParts;
     private volatile Settings settings = StoreSettings.AT_FIRST;
@@ -107,6 +110,11 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         return StoreSettings.maxRemembered(settings);
     }
 
+    /** How many clients number their changes. Any thread. */
+    public int writers() {
+        return writers.size();
+    }
+
     /** Whose state was found to differ from that of others; null: nobody's. Any thread. */
     public @Nullable Divergence divergence() {
         return hashes.divergence();
@@ -119,6 +127,10 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     /** The hash of all that a snapshot holds; equal on replicas that applied the same entries. */
     public long hash() {
+        return hashWithoutWriters() + writers.hash();
+    }
+
+    private long hashWithoutWriters() {
         return contents.history().hash()
                 + retries.hash()
                 + hashes.hash()
@@ -141,7 +153,16 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         retries.forget(now, settings.getIdempotencyWindowMillis());
         Command command = entry.command();
         return switch (command.getChangeCase()) {
-            case PUT, DELETE -> command.getIdempotencyKey().isEmpty() ? change(entry) : once(entry, now);
+            case PUT, DELETE -> command.getIdempotencyKey().isEmpty() ? change(entry, command) : once(entry, now);
+            case NUMBERED -> writers.once(command.getNumbered(), change -> change(entry, change));
+            case OPEN_WRITER -> {
+                writers.open(command.getOpenWriter());
+                yield done(entry).build();
+            }
+            case CLOSE_WRITER -> {
+                writers.close(command.getCloseWriter());
+                yield done(entry).build();
+            }
             case SETTINGS -> set(entry, command.getSettings());
             case HASH_REQUEST -> {
                 hashes.requested(entry.index(), hash() + hashOfParts.getAsLong());
@@ -171,15 +192,14 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         if (answer != null) {
             return answer;
         }
-        Result result = change(entry);
+        Result result = change(entry, entry.command());
         if (result.getOutcome() != Outcome.OVER_QUOTA) { // nothing came of it, and it is worth another try
             retries.remember(entry.command(), result, now);
         }
         return result;
     }
 
-    private Result change(Committed<Command> entry) {
-        Command command = entry.command();
+    private Result change(Committed<Command> entry, Command command) {
         ByteString key = command.hasPut()
                 ? command.getPut().getKey()
                 : command.getDelete().getKey();
@@ -255,6 +275,15 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     @Override
     public Flux<ByteBuffer> snapshot() {
+        return snapshot(writers.capture(), hash());
+    }
+
+    /** A snapshot without the writers. They end with their cluster, and earlier releases can restore such a backup. */
+    public Flux<ByteBuffer> backup() {
+        return snapshot(List.of(), hashWithoutWriters());
+    }
+
+    private Flux<ByteBuffer> snapshot(List<StoredWriter> stored, long hash) {
         History history = contents.history();
         SnapshotHeader header = SnapshotHeader.newBuilder()
                 .setFormat(Snapshots.FORMAT)
@@ -266,9 +295,10 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
                 .setForgottenUntilMillis(retries.forgottenUntilMillis())
                 .setSettings(settings)
                 .setHashReports(hashes.reports())
-                .setHash(hash())
+                .setWriters(stored.size())
+                .setHash(hash)
                 .build();
-        return Snapshots.write(history.oldest(), history.capture(), retries.remembered(), header);
+        return Snapshots.write(history.oldest(), history.capture(), retries.remembered(), stored, header);
     }
 
     @Override
@@ -283,7 +313,8 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
             history().loadBegins();
             contents.reset(0, SortedTree.empty(), 0);
             retries.reset(-1);
-            Snapshots.Loader loader = new Snapshots.Loader(contents, retries);
+            writers.clear();
+            Snapshots.Loader loader = new Snapshots.Loader(contents, retries, writers);
             return snapshot.doOnNext(loader::add).then(Mono.fromRunnable(() -> {
                 settings = loader.whole().getSettings();
                 hashes.restore(loader.whole().getHashReports());

@@ -132,21 +132,23 @@ final class Retries {
     }
 
     private static long hash(Remembered remembered) {
-        Result result = remembered.getResult();
-        return Digest.of(REMEMBERED_DOMAIN)
+        Digest digest = Digest.of(REMEMBERED_DOMAIN)
                 .add(remembered.getKey())
                 .add(remembered.getFingerprint())
-                .add(remembered.getTimeMillis())
-                .add(result.getOutcomeValue())
+                .add(remembered.getTimeMillis());
+        return add(digest, remembered.getResult()).value();
+    }
+
+    static Digest add(Digest digest, Result result) {
+        return digest.add(result.getOutcomeValue())
                 .add(result.getRevision())
                 .add(result.getDeleted())
                 .add(result.getTerm())
-                .add(result.getIndex())
-                .value();
+                .add(result.getIndex());
     }
 
     /** Equal for the same change under the same condition, so that a key that is used again for another is found out. */
-    private static long fingerprint(Command command) {
+    static long fingerprint(Command command) {
         Digest digest =
                 Digest.of(FINGERPRINT_DOMAIN).add(command.getChangeCase().getNumber());
         if (command.hasPut()) {

@@ -9,10 +9,12 @@ import io.reactorraft.coordination.store.proto.SnapshotPage;
 import io.reactorraft.coordination.store.proto.SnapshotPart;
 import io.reactorraft.coordination.store.proto.StoredChange;
 import io.reactorraft.coordination.store.proto.StoredEntry;
+import io.reactorraft.coordination.store.proto.StoredWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -51,12 +53,17 @@ final class Snapshots {
      * written changes any more.
      */
     static Flux<ByteBuffer> write(
-            SortedTree oldest, Change[] changes, RememberedResults.Captured remembered, SnapshotHeader header) {
+            SortedTree oldest,
+            Change[] changes,
+            RememberedResults.Captured remembered,
+            List<StoredWriter> writers,
+            SnapshotHeader header) {
         return Flux.concat(
                 Mono.fromSupplier(() -> buffer(SnapshotPart.newBuilder().setHeader(header))),
                 Flux.defer(() -> pages(oldest.ascending(), Snapshots::addEntry)),
                 Flux.defer(() -> pages(Arrays.asList(changes).iterator(), Snapshots::addChange)),
-                Flux.defer(() -> pages(remembered.oldestFirst(), Snapshots::addRemembered)));
+                Flux.defer(() -> pages(remembered.oldestFirst(), Snapshots::addRemembered)),
+                Flux.defer(() -> pages(writers.iterator(), Snapshots::addWriter)));
     }
 
     /** Pages of whatever {@code add} puts into them; it answers how many bytes that took. */
@@ -100,6 +107,11 @@ final class Snapshots {
         return result.getSerializedSize();
     }
 
+    private static int addWriter(SnapshotPage.Builder page, StoredWriter writer) {
+        page.addWriters(writer);
+        return writer.getSerializedSize();
+    }
+
     private static ByteBuffer buffer(SnapshotPart.Builder part) {
         return ByteBuffer.wrap(part.build().toByteArray());
     }
@@ -111,6 +123,7 @@ final class Snapshots {
     static final class Loader {
         private final Contents contents;
         private final Retries retries;
+        private final Writers writers;
         private @Nullable SnapshotHeader header;
         private SortedTree oldest = SortedTree.empty();
         private long oldestHash;
@@ -118,9 +131,10 @@ final class Snapshots {
         private byte[] lastKey = new byte[0];
 
         /** Loads into these, which are empty. */
-        Loader(Contents contents, Retries retries) {
+        Loader(Contents contents, Retries retries, Writers writers) {
             this.contents = contents;
             this.retries = retries;
+            this.writers = writers;
         }
 
         void add(ByteBuffer buffer) {
@@ -133,6 +147,7 @@ final class Snapshots {
                 page.getEntriesList().forEach(this::add);
                 page.getChangesList().forEach(this::add);
                 page.getRememberedList().forEach(this::add);
+                page.getWritersList().forEach(writers::add);
             } else {
                 throw damaged("a part of kind " + part.getPartCase() + " after "
                         + (header == null ? "nothing" : oldest.size() + " entries"));
@@ -182,6 +197,7 @@ final class Snapshots {
             require("entries", oldest.size(), announced.getEntries());
             require("changes", contents.history().size(), announced.getChanges());
             require("idempotency keys", retries.size(), announced.getRemembered());
+            require("writers", writers.size(), announced.getWriters());
             require("revisions", contents.revision(), announced.getRevision());
             return announced;
         }

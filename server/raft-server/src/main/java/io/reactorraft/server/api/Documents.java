@@ -72,6 +72,24 @@ public final class Documents {
                 .put("leader", leadership.leaderId());
     }
 
+    /** What a client needs to choose a member. */
+    public static ObjectNode cluster(Replica replica, Leadership leadership) {
+        ObjectNode body = Json.object()
+                .put("clusterId", replica.clusterId())
+                .put("id", replica.node().id())
+                .put("leader", leadership.leaderId())
+                .put("term", leadership.term());
+        ArrayNode members = body.putArray("members");
+        for (Peer peer : replica.node().status().peers()) {
+            Member member = peer.member();
+            members.addObject()
+                    .put("id", member.id())
+                    .put("rsocket", member.tags().get("rsocket"))
+                    .put("voter", !member.learner());
+        }
+        return body;
+    }
+
     /** A session that was opened or confirmed, or has ended. */
     public static ObjectNode session(long session) {
         return Json.object().put("session", session);
@@ -216,6 +234,7 @@ public final class Documents {
         body.put("id", peer.member().id());
         body.put("address", peer.member().address());
         body.put("http", peer.member().tags().get("http"));
+        body.put("rsocket", peer.member().tags().get("rsocket"));
         body.put("voter", !peer.member().learner());
         body.put("match", progress == null ? null : progress.match());
         body.put("state", progress == null ? null : progress.state());

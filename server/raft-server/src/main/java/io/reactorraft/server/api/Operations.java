@@ -45,6 +45,11 @@ public final class Operations {
     /** A node that is asked for changes it does not have yet gets this long to hear of them before it answers. */
     private static final Duration CATCH_UP = Duration.ofSeconds(1);
 
+    /** Entries that a page of a list may have. */
+    public static final int MAX_PAGE_ENTRIES = 1_000;
+
+    private static final int DEFAULT_PAGE_ENTRIES = 100;
+
     private Operations() {}
 
     /** Which state a read is about: that of this revision, or the latest where it is null. */
@@ -81,6 +86,18 @@ public final class Operations {
             throw Problem.invalid("consistency", "'" + asked + "' is not linearizable, lease or stale");
         }
         return known;
+    }
+
+    /** How many entries a page of a list has at most. */
+    public static int pageLimit(@Nullable Long asked) {
+        if (asked == null) {
+            return DEFAULT_PAGE_ENTRIES;
+        }
+        if (asked > MAX_PAGE_ENTRIES) {
+            throw Problem.invalid(
+                    "limit", "a page has 1 to " + MAX_PAGE_ENTRIES + " entries; ask for the next one after it");
+        }
+        return asked.intValue();
     }
 
     /** The change, to be made once, where a key is given. */
@@ -172,6 +189,8 @@ public final class Operations {
                 throw Problem.overloaded(
                         "no more idempotency keys can be remembered for now: come back, or raise the quota",
                         TABLE_FULL_RETRY);
+            case WRITER_ENDED, NUMBER_REUSED, NUMBER_SETTLED, NUMBER_AHEAD ->
+                throw NumberedWrites.refusal(result.getOutcome());
             case SETTING_REFUSED -> throw Problem.invalid(result.getField(), result.getDetail());
             default -> throw new IllegalStateException("an outcome of a later version: " + result.getOutcomeValue());
         };
@@ -244,8 +263,8 @@ public final class Operations {
     public static Mono<Flux<ByteBuffer>> backup(
             Replica replica, Consistency consistency, long nowMillis, Duration timeout) {
         KeyValueStore store = replica.store();
-        Supplier<Flux<ByteBuffer>> backup = () -> BackupStream.of(
-                BackupStream.header(replica.clusterId(), store.revision(), nowMillis), store.snapshot());
+        Supplier<Flux<ByteBuffer>> backup = () ->
+                BackupStream.of(BackupStream.header(replica.clusterId(), store.revision(), nowMillis), store.backup());
         Mono<Flux<ByteBuffer>> read = consistency == Consistency.STALE
                 ? replica.node().inspect(backup)
                 : replica.node().read(consistency, backup);

@@ -128,6 +128,9 @@ public final class Problem extends RuntimeException {
         if (details.revision != null) {
             body.put("revision", details.revision);
         }
+        if (details.retryAfter != null) {
+            body.put("retryAfterMillis", details.retryAfter.toMillis());
+        }
         return body;
     }
 }

@@ -14,6 +14,8 @@ public enum ProblemType {
     IDEMPOTENCY_KEY_EXPIRED("idempotency-key-expired", 409, "The idempotency key is too old"),
     LOCKED("locked", 409, "Somebody else has it"),
     REQUEST_OVER("request-over", 409, "The request for a lock is over"),
+    UPGRADE_NEEDED("upgrade-needed", 409, "Not all members know this request"),
+    WRITER_ENDED("writer-ended", 410, "The writer has ended"),
     SESSION_ENDED("session-ended", 410, "The session has ended"),
     COMPACTED("compacted", 410, "The revision is forgotten"),
     REVISION_AHEAD("revision-ahead", 410, "The revision was not yet made"),

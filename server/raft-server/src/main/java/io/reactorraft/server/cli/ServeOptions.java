@@ -82,6 +82,15 @@ final class ServeOptions {
     HostPort rsocketListen;
 
     @Option(
+            names = "--rsocket-advertise",
+            paramLabel = "HOST:PORT",
+            description =
+                    "Where RSocket clients reach it, told to all members and their clients. Default: where it listens,"
+                            + " for 0.0.0.0 with the host of --http-advertise, or else the host for peers.")
+    @Nullable
+    HostPort rsocketAdvertise;
+
+    @Option(
             names = "--metrics-listen",
             paramLabel = "HOST:PORT",
             description = "A port with probes and metrics only. Default: none; they are at --http-listen too.")

@@ -83,6 +83,7 @@ final class ServeSettings {
                 new ServerConfig.Timing(options.heartbeat, options.electionTimeout, options.requestTimeout),
                 new ServerConfig.Ports(
                         options.rsocketListen,
+                        options.rsocketAdvertise,
                         options.metricsListen,
                         HttpSettings.hosts(String.join(",", FlagValues.list(options.httpHosts))),
                         security),
@@ -228,6 +229,10 @@ final class ServeSettings {
         refuse(listen.port() == 0, "--peer-listen " + listen + ": peers need a port that stays");
         requireReachable("--peer-advertise", options.peerAdvertise);
         requireReachable("--http-advertise", options.httpAdvertise);
+        requireReachable("--rsocket-advertise", options.rsocketAdvertise);
+        refuse(
+                options.rsocketAdvertise != null && options.rsocketListen == null,
+                "--rsocket-advertise needs --rsocket-listen: without it, the port is closed");
     }
 
     private static void requireReachable(String flag, @Nullable HostPort address) {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.store.StoreView;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
-import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
 import java.util.Map;
@@ -19,12 +18,8 @@ import reactor.core.scheduler.Schedulers;
  */
 final class RangeRoute {
 
-    static final int MAX_ENTRIES = 1_000;
-
     /** A page that has this many bytes of keys and values is closed; it has one entry at least. */
     static final long MAX_BYTES = 4 << 20;
-
-    private static final int DEFAULT_ENTRIES = 100;
 
     private RangeRoute() {}
 
@@ -37,7 +32,7 @@ final class RangeRoute {
         query.only(Set.of("prefix", "limit", "after", "revision", "consistency"));
         ByteString prefix = ByteString.copyFromUtf8(query.one("prefix", ""));
         String after = query.one("after");
-        int limit = limit(query.number("limit", 1));
+        int limit = Operations.pageLimit(query.number("limit", 1));
         Operations.At at =
                 new Operations.At(Operations.consistency(query.one("consistency")), query.number("revision", 0));
         return Operations.view(replica, at, exchange.remaining())
@@ -52,16 +47,5 @@ final class RangeRoute {
         StoreView.Page page = view.range(prefix, after, limit, MAX_BYTES);
         exchange.take(2 * page.bytes());
         return Answer.json(Documents.page(view.revision(), page));
-    }
-
-    private static int limit(@Nullable Long asked) {
-        if (asked == null) {
-            return DEFAULT_ENTRIES;
-        }
-        if (asked > MAX_ENTRIES) {
-            throw Problem.invalid(
-                    "limit", "a page has 1 to " + MAX_ENTRIES + " entries; ask for the next one after it");
-        }
-        return asked.intValue();
     }
 }

@@ -2,6 +2,7 @@ package io.reactorraft.server.rsocket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.access.ClientCredentials;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.Role;
@@ -10,7 +11,6 @@ import io.rsocket.ConnectionSetupPayload;
 import io.rsocket.metadata.AuthMetadataCodec;
 import io.rsocket.metadata.WellKnownAuthType;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -20,9 +20,6 @@ import reactor.core.publisher.Mono;
  */
 record ClientAccess(
         PortAccess door, Channel channel, @Nullable String setupToken) {
-
-    /** The routes of requests that may change something. */
-    static final Set<String> CHANGES = Set.of("kv.put", "kv.delete");
 
     /** Of a new connection; a {@link Problem} where it shows a token that nobody knows. */
     static ClientAccess of(PortAccess door, Channel channel, ConnectionSetupPayload setup, MetadataFormat format) {
@@ -39,8 +36,8 @@ record ClientAccess(
     }
 
     /** Refuses the request where its sender may not make it. */
-    void require(String route, @Nullable String token) {
-        door.admit(claim(token), CHANGES.contains(route) ? Role.WRITE : Role.READ, route);
+    Caller require(String route, Role needed, @Nullable String token) {
+        return door.admit(claim(token), needed, route);
     }
 
     /** Fails once the sender of this request, a stream, may read no more. */

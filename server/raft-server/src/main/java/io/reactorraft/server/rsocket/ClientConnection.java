@@ -33,6 +33,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.publisher.SynchronousSink;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.netty.Connection;
 
 /**
@@ -120,6 +122,13 @@ final class ClientConnection implements DuplexConnection {
             }
             return room.asMono().doOnCancel(() -> held.remove(room));
         });
+    }
+
+    /** As fast as the client reads, however much it asked for: the next event is taken once there is room for it. */
+    <T> Flux<T> paced(Flux<T> events) {
+        // Events are written down on the event loop of the connection, so that no client waits for those of others.
+        Scheduler loop = Schedulers.fromExecutor(channel().eventLoop());
+        return events.concatMap(event -> room().thenReturn(event).subscribeOn(loop), 0);
     }
 
     /** One after the other, as long as there is room: each sends at once, and may then wait here again. */

@@ -4,54 +4,29 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
-import io.reactorraft.server.rsocket.MetadataFormat.Metadata;
-import io.rsocket.Payload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request, taken apart: its route, and its data as a document, whose fields are all known or it is refused.
+ * The data of a request as a document, whose fields are all known or it is refused.
  *
  * @param format of its data, and of its answer's
- * @param token of the one who asks; null: as the connection was set up
- * @param traces each {@code traceparent} of its metadata
  */
-record Request(
-        String route,
-        JsonNode data,
-        DataFormat format,
-        @Nullable String token,
-        List<String> traces) {
+record Request(JsonNode data, DataFormat format) {
 
-    /**
-     * Reads and releases the payload.
-     *
-     * @param admission throws where the client may not make this request; its data is not looked at before
-     */
-    static Request of(Payload payload, DataFormat usual, MetadataFormat metadataFormat, Consumer<Metadata> admission) {
-        try {
-            if (!payload.hasMetadata()) {
-                throw Problem.invalid("route", "the request has no metadata, and so no route");
-            }
-            Metadata metadata = metadataFormat.read(payload.sliceMetadata());
-            admission.accept(metadata);
-            String type = metadata.dataType();
-            DataFormat format = type == null ? usual : DataFormat.of(type);
-            if (format == null) {
-                throw Problem.invalid("data", DataFormat.refusal(String.valueOf(type)));
-            }
-            byte[] data = new byte[payload.data().readableBytes()];
-            payload.data().getBytes(payload.data().readerIndex(), data);
-            DataFormat written = isJson(data) ? DataFormat.JSON : format;
-            return new Request(metadata.route(), data(data, written), written, metadata.token(), metadata.traces());
-        } finally {
-            payload.release();
+    /** @param usual the format of the connection */
+    static Request of(Call call, DataFormat usual) {
+        String type = call.metadata().dataType();
+        DataFormat format = type == null ? usual : DataFormat.of(type);
+        if (format == null) {
+            throw Problem.invalid("data", DataFormat.refusal(String.valueOf(type)));
         }
+        byte[] data = call.data();
+        DataFormat written = isJson(data) ? DataFormat.JSON : format;
+        return new Request(data(data, written), written);
     }
 
     /**
@@ -111,6 +86,15 @@ record Request(
             throw Problem.invalid(name, "must be a whole number from " + least + " on");
         }
         return value.asLong();
+    }
+
+    /** The same for a field that must be there. */
+    long requiredNumber(String name, long least) {
+        Long number = number(name, least);
+        if (number == null) {
+            throw Problem.invalid(name, "is missing");
+        }
+        return number;
     }
 
     /** The bytes that a field has, as they are or as base64. */

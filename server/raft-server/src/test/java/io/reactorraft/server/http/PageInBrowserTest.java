@@ -309,7 +309,7 @@ class PageInBrowserTest {
                         null,
                         members,
                         new ServerConfig.Timing(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(10)),
-                        new ServerConfig.Ports(null, null, Set.of(), SecurityFiles.NONE),
+                        new ServerConfig.Ports(null, null, null, Set.of(), SecurityFiles.NONE),
                         ServerConfig.Snapshots.DEFAULTS,
                         ServerConfig.Sync.BATCH,
                         ServerConfig.Join.NONE,

@@ -274,7 +274,7 @@ class MonitoringTest {
                         null,
                         members,
                         new ServerConfig.Timing(Duration.ofMillis(50), Duration.ofSeconds(1), Duration.ofSeconds(10)),
-                        new ServerConfig.Ports(null, null, Set.of(), security),
+                        new ServerConfig.Ports(null, null, null, Set.of(), security),
                         ServerConfig.Snapshots.DEFAULTS,
                         ServerConfig.Sync.BATCH,
                         ServerConfig.Join.NONE,

@@ -192,7 +192,7 @@ class RSocketClientsTest {
         Flux<Payload> stream = Flux.defer(
                         () -> client.requestStream(payload(composite("leadership", null), new byte[0])))
                 .doOnNext(Payload::release);
-        int limit = Routes.MAX_LEADERSHIP_STREAMS;
+        int limit = ClusterRoutes.MAX_LEADERSHIP_STREAMS;
 
         StepVerifier.create(Flux.range(0, limit).flatMap(n -> stream, limit))
                 .expectNextCount(limit)

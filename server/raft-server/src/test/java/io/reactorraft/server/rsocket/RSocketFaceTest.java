@@ -124,6 +124,11 @@ class RSocketFaceTest {
                 "kv.put | {\"key\":\"a\",\"value\":\"MQ==\",\"idempotencyKey\":\"1\"} | invalid",
                 "kv.put | {\"key\":\"a\\ud83d\",\"value\":\"MQ==\"} | invalid",
                 "kv.delete | {\"key\":\"a\",\"ifNoneMatch\":\"*\"} | invalid",
+                "kv.put | {\"key\":\"a\",\"value\":\"MQ==\",\"number\":1} | invalid",
+                "kv.put | {\"key\":\"a\",\"value\":\"MQ==\",\"writer\":1,\"number\":1,\"settled\":1} | invalid",
+                "kv.put | {\"key\":\"a\",\"value\":\"MQ==\",\"writer\":1,\"number\":1} | writer-ended",
+                "kv.range | {\"limit\":1001} | invalid",
+                "kv.range | {\"revision\":9} | revision-ahead",
                 "kv.list | {} | not-found",
                 "watch | {} | invalid",
             })
@@ -137,6 +142,72 @@ class RSocketFaceTest {
                 })
                 .verify(SOON);
         assertThat(store.revision()).isZero();
+    }
+
+    @Test
+    void aNumberedWriteIsMadeOnceAndTakesNoIdempotencyKey() {
+        long writer = ask("writer.open", "").path("writer").asLong();
+        String put = "{\"key\":\"a\",\"value\":\"MQ==\",\"writer\":" + writer + ",\"number\":1}";
+        String delete = "{\"key\":\"a\",\"writer\":" + writer + ",\"number\":2,\"settled\":1}";
+
+        assertThat(ask("kv.put", put)).isEqualTo(ask("kv.put", put));
+        assertThat(ask("kv.delete", delete)).isEqualTo(ask("kv.delete", delete));
+        ask("writer.close", "{\"writer\":" + writer + "}");
+
+        assertThat(store.revision()).isEqualTo(2);
+        assertThat(store.remembered()).isZero();
+        assertThat(store.writers()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "writer.open | {}",
+                "writer.close | {\"writer\":1}",
+                "kv.delete | {\"key\":\"a\",\"writer\":1,\"number\":1}"
+            })
+    void nothingOfWritersReachesTheLogWhileAMemberDoesNotKnowThem(String route, String data) {
+        node.rules(1, "n2");
+        StepVerifier.create(client.requestResponse(payload(route, data)))
+                .expectErrorSatisfies(error -> assertThat(error)
+                        .isInstanceOf(RejectedException.class)
+                        .hasMessageContainingAll("upgrade-needed", "n2"))
+                .verify(SOON);
+        assertThat(ask("kv.put", "{\"key\":\"a\",\"value\":\"MQ==\"}")
+                        .path("index")
+                        .asInt())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void thePagesOfARangeShowOneRevision() {
+        for (String key : List.of("j", "k1", "k2", "k3")) {
+            ask("kv.put", "{\"key\":\"" + key + "\",\"value\":\"MQ==\"}");
+        }
+        JsonNode first = ask("kv.range", "{\"prefix\":\"k\",\"limit\":2}");
+        ask("kv.delete", "{\"key\":\"k3\"}");
+        JsonNode second =
+                ask("kv.range", "{\"prefix\":\"k\",\"after\":\"k2\",\"revision\":" + first.path("revision") + "}");
+
+        assertThat(first.findValuesAsText("key")).containsExactly("k1", "k2");
+        assertThat(first.path("more").asBoolean()).isTrue();
+        assertThat(second.findValuesAsText("key")).containsExactly("k3");
+        assertThat(second.path("more").asBoolean()).isFalse();
+    }
+
+    @Test
+    void theClusterIsShownNowAndWithEachLeader() {
+        StepVerifier.create(client.requestStream(payload("cluster", "")).map(RSocketFaceTest::text))
+                .expectNext(
+                        "{\"clusterId\":\"test\",\"id\":\"n1\",\"leader\":\"n1\",\"term\":3,\"members\":["
+                                + "{\"id\":\"n1\",\"rsocket\":null,\"voter\":true},{\"id\":\"n2\",\"rsocket\":null,\"voter\":false}]}")
+                .then(() -> node.leadership(4, Role.FOLLOWER, null))
+                .expectNextMatches(shown -> shown.contains("\"leader\":null"))
+                .then(face::endStreams)
+                .expectComplete()
+                .verify(SOON);
     }
 
     @Test

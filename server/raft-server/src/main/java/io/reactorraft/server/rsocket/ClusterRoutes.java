@@ -1,0 +1,90 @@
+package io.reactorraft.server.rsocket;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.reactorraft.Leadership;
+import io.reactorraft.server.access.Role;
+import io.reactorraft.server.api.Documents;
+import io.reactorraft.server.api.Problem;
+import io.reactorraft.server.api.Readiness;
+import io.reactorraft.server.api.Replica;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The routes that tell of the members and their leader, for one connection. */
+final class ClusterRoutes {
+
+    /** The most streams of leadership on one connection. A gateway may open one for each of its users; a leak ends here. */
+    static final int MAX_LEADERSHIP_STREAMS = 1_000;
+
+    private static final Duration TOO_MANY_STREAMS_RETRY = Duration.ofSeconds(5);
+
+    /** Nothing signals that a member has told its address, so a stream of the cluster looks this often. */
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+
+    private final AtomicInteger leadershipStreams = new AtomicInteger();
+    private final Readiness gate;
+    private final String version;
+    private final Routes.Client client;
+
+    ClusterRoutes(Readiness gate, String version, Routes.Client client) {
+        this.gate = gate;
+        this.version = version;
+        this.client = client;
+    }
+
+    List<Route> routes() {
+        DataFormat data = client.data();
+        return List.of(
+                Route.stream("leadership", data, this::leadership),
+                Route.stream("cluster", data, this::cluster),
+                Route.single("status", Role.READ, data, this::status));
+    }
+
+    private Flux<ObjectNode> leadership(Request request) {
+        request.only(Set.of());
+        return counted(gate.opened().flatMapMany(replica -> replica.node().leadership()))
+                .map(Documents::leadership);
+    }
+
+    /** A member that starts refuses, so that the client asks another member. */
+    private Flux<ObjectNode> cluster(Request request) {
+        request.only(Set.of());
+        Replica replica = gate.pass();
+        Flux<Leadership> looks = replica.node()
+                .leadership()
+                .switchMap(now -> Flux.interval(BETWEEN_LOOKS)
+                        .map(look -> now)
+                        .startWith(now)
+                        .onBackpressureLatest())
+                .takeUntilOther(replica.node().closed().onErrorComplete());
+        return counted(looks.map(now -> Documents.cluster(replica, now))
+                .distinctUntilChanged()
+                .onBackpressureLatest());
+    }
+
+    private <T> Flux<T> counted(Flux<T> changes) {
+        return client.connection()
+                .paced(Flux.using(
+                        this::openLeadershipStream, open -> changes, open -> leadershipStreams.decrementAndGet()));
+    }
+
+    /** Counts one more stream; answers how many there are. */
+    private int openLeadershipStream() {
+        int open = leadershipStreams.incrementAndGet();
+        if (open > MAX_LEADERSHIP_STREAMS) {
+            leadershipStreams.decrementAndGet();
+            throw Problem.overloaded(
+                    "this connection has " + MAX_LEADERSHIP_STREAMS + " streams of leadership open: cancel some first",
+                    TOO_MANY_STREAMS_RETRY);
+        }
+        return open;
+    }
+
+    private Mono<ObjectNode> status(Request request) {
+        return Mono.fromSupplier(() -> Documents.status(gate.pass(), version));
+    }
+}

@@ -1,0 +1,173 @@
+package io.reactorraft.server.rsocket;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.store.WatchEvent;
+import io.reactorraft.coordination.store.proto.Command;
+import io.reactorraft.coordination.store.proto.Condition;
+import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.server.access.Role;
+import io.reactorraft.server.api.ConnectionLimit;
+import io.reactorraft.server.api.Documents;
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.api.NumberedWrites;
+import io.reactorraft.server.api.Operations;
+import io.reactorraft.server.api.Problem;
+import io.reactorraft.server.api.Readiness;
+import io.reactorraft.server.api.Replica;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The routes of the key-value store, for one connection. */
+record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
+
+    /** A page of a range has at most so many bytes of keys and values, or one entry. */
+    static final long MAX_PAGE_BYTES = 256 << 10;
+
+    List<Route> routes() {
+        DataFormat data = client.data();
+        return List.of(
+                Route.stream("watch", data, this::watch),
+                Route.single("kv.get", Role.READ, data, this::get),
+                Route.single("kv.put", Role.WRITE, data, this::put),
+                Route.single("kv.delete", Role.WRITE, data, this::delete),
+                Route.single("kv.range", Role.READ, data, this::range),
+                Route.single("writer.open", Role.WRITE, data, this::openWriter),
+                Route.single("writer.close", Role.WRITE, data, this::closeWriter));
+    }
+
+    private Flux<ObjectNode> watch(Request request) {
+        request.only(Set.of("prefix", "from"));
+        String prefix = request.text("prefix");
+        Long asked = request.number("from", 1);
+        long from = asked == null ? 0 : asked;
+        ByteString bytes = ByteString.copyFromUtf8(prefix == null ? "" : prefix);
+        Object address = ConnectionLimit.client(client.connection().remoteAddress());
+        Flux<WatchEvent> events = gate.opened()
+                .flatMapMany(replica -> Operations.checkWatch(replica, from, address)
+                        .thenMany(Operations.watch(replica, bytes, from, address)));
+        return client.connection().paced(events).map(KeyRoutes::event);
+    }
+
+    private static ObjectNode event(WatchEvent event) {
+        ObjectNode body = Json.object();
+        if (event instanceof WatchEvent.Changed changed) {
+            body.put("event", changed.change().isDelete() ? "delete" : "put");
+            body.setAll(Documents.change(changed.change()));
+        } else if (event instanceof WatchEvent.Bookmark bookmark) {
+            body.put("event", "bookmark");
+            body.put("revision", bookmark.revision());
+        } else if (event instanceof WatchEvent.Lagged lagged) {
+            body.put("event", "lagged");
+            body.put("resume", lagged.resume());
+        }
+        return body;
+    }
+
+    private Mono<ObjectNode> get(Request request) {
+        Replica replica = gate.pass();
+        request.only(Set.of("key", "consistency", "revision"));
+        Key key = key(request);
+        return Operations.get(replica, key, at(request), timeout)
+                .map(found -> Documents.entry(key.bytes(), found, found.revision()));
+    }
+
+    private static Operations.At at(Request request) {
+        return new Operations.At(Operations.consistency(request.text("consistency")), request.number("revision", 0));
+    }
+
+    private Mono<ObjectNode> range(Request request) {
+        Replica replica = gate.pass();
+        request.only(Set.of("prefix", "after", "limit", "revision", "consistency"));
+        ByteString prefix = ByteString.copyFromUtf8(requireNonNullElse(request.text("prefix"), ""));
+        String last = request.text("after");
+        ByteString after = last == null ? null : ByteString.copyFromUtf8(last);
+        int limit = Operations.pageLimit(request.number("limit", 1));
+        // Paced, so that a client with many ranges under way is not cut off for the pages that wait for it.
+        return client.connection()
+                .paced(Operations.view(replica, at(request), timeout).flux())
+                .map(view -> Documents.page(view.revision(), view.range(prefix, after, limit, MAX_PAGE_BYTES)))
+                .single();
+    }
+
+    private Mono<ObjectNode> put(Request request) {
+        Replica replica = gate.pass();
+        request.only(Set.of("key", "value", "ifMatch", "ifNoneMatch", "idempotencyKey", "writer", "number", "settled"));
+        ByteString value = UnsafeByteOperations.unsafeWrap(request.bytes("value", Commands.MAX_VALUE_BYTES));
+        Command put = Commands.put(key(request), value, condition(request));
+        return once(replica, request, put).map(Documents::put);
+    }
+
+    private Mono<ObjectNode> delete(Request request) {
+        Replica replica = gate.pass();
+        request.only(Set.of("key", "ifMatch", "idempotencyKey", "writer", "number", "settled"));
+        Command delete = Commands.delete(key(request), condition(request));
+        return once(replica, request, delete).map(Documents::deleted);
+    }
+
+    private static Key key(Request request) {
+        String key = request.text("key");
+        if (key == null) {
+            throw Problem.invalid("key", "is missing");
+        }
+        return Operations.key(ByteString.copyFromUtf8(key));
+    }
+
+    /** Makes the change once, if the request has a number or an idempotency key. */
+    private Mono<Result> once(Replica replica, Request request, Command change) {
+        String idempotencyKey = request.text("idempotencyKey");
+        Long settled = request.number("settled", 0);
+        if (request.number("writer", 1) == null && request.number("number", 1) == null && settled == null) {
+            return Operations.change(replica, Operations.once(idempotencyKey, change), timeout);
+        }
+        if (idempotencyKey != null) {
+            throw Problem.invalid("idempotencyKey", "a numbered write takes no idempotency key");
+        }
+        long writer = request.requiredNumber("writer", 1);
+        long number = request.requiredNumber("number", 1);
+        if (settled != null && settled >= number) {
+            throw Problem.invalid("settled", "must be below number");
+        }
+        return NumberedWrites.change(
+                replica, Commands.numbered(writer, number, settled == null ? 0 : settled, change), timeout);
+    }
+
+    private Mono<ObjectNode> openWriter(Request request) {
+        Replica replica = gate.pass();
+        request.only(Set.of());
+        return NumberedWrites.open(replica, timeout)
+                .map(writer -> Json.object().put("writer", writer).put("window", Commands.WRITER_WINDOW));
+    }
+
+    private Mono<ObjectNode> closeWriter(Request request) {
+        Replica replica = gate.pass();
+        request.only(Set.of("writer"));
+        long writer = request.requiredNumber("writer", 1);
+        return NumberedWrites.change(replica, Commands.closeWriter(writer), timeout)
+                .map(closed -> Json.object().put("writer", writer));
+    }
+
+    /** {@code ifMatch} is a revision, {@code ifNoneMatch} can only be {@code *}. */
+    private static Condition condition(Request request) {
+        Long revision = request.number("ifMatch", 1);
+        String none = request.text("ifNoneMatch");
+        if (none != null && !none.equals("*")) {
+            throw Problem.invalid("ifNoneMatch", "may say *; nothing else has a meaning for a change");
+        }
+        if (none != null && revision != null) {
+            throw Problem.invalid("ifNoneMatch", "contradicts ifMatch: the two never hold together");
+        }
+        if (none != null) {
+            return Commands.absent();
+        }
+        return revision == null ? Commands.always() : Commands.revision(List.of(revision));
+    }
+}
