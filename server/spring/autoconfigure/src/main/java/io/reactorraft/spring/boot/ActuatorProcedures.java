@@ -16,6 +16,13 @@ public final class ActuatorProcedures implements Procedures {
     }
 
     @Override
+    public String bootstrapWithout(String address) {
+        // An IPv6 address has brackets, which a path may not have.
+        return "POST /actuator/raft/bootstrap-without/"
+                + address.replace("[", "%5B").replace("]", "%5D");
+    }
+
+    @Override
     public String forceNewCluster(String id, long lastIndex) {
         return "start it with " + RecoveryProperties.FORCE + "=" + id + "@" + lastIndex;
     }

@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot;
 
-import io.reactorraft.RaftNode;
+import io.reactorraft.spring.boot.internal.form.HealthReport;
+import io.reactorraft.spring.boot.internal.form.Runner;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -10,19 +11,18 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Says in the health of a Spring Boot 3 application how the node is. */
+/** Says in the health of a Spring Boot 3 application how the node or the client is. */
 @AutoConfiguration(after = RaftAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
-@ConditionalOnBean(NodeRunner.class)
+@ConditionalOnBean(Runner.class)
 @ConditionalOnEnabledHealthIndicator("raft")
 public class Boot3HealthAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = "raftHealthIndicator")
-    HealthIndicator raftHealthIndicator(RaftNode<?, ?> node, NodeRunner runner) {
-        NodeHealth health = new NodeHealth(node, runner);
+    HealthIndicator raftHealthIndicator(Runner runner) {
         return () -> {
-            NodeHealth.Report report = health.report();
+            HealthReport report = runner.health();
             return Health.status(report.status().name())
                     .withDetails(report.details())
                     .build();

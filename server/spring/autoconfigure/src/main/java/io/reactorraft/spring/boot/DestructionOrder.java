@@ -1,11 +1,13 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.Discovery;
 import io.reactorraft.StateMachine;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
+import io.reactorraft.spring.boot.internal.form.Runner;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -30,6 +32,7 @@ final class DestructionOrder implements BeanPostProcessor, PriorityOrdered {
     /** The node gets these from an {@code ObjectProvider}, for which Spring records no dependency. */
     private static final List<Class<?>> PARTS_OF_THE_NODE = List.of(
             StateMachine.class,
+            Discovery.class,
             RaftNodeBuilderCustomizer.class,
             Transport.class,
             LogStore.class,
@@ -78,7 +81,7 @@ final class DestructionOrder implements BeanPostProcessor, PriorityOrdered {
 
     private Set<String> neededByTheNode() {
         Set<String> needed = new HashSet<>();
-        addBeansOf(NodeRunner.class, needed);
+        addBeansOf(Runner.class, needed);
         PARTS_OF_THE_NODE.forEach(type -> addBeansOf(type, needed));
         return needed;
     }

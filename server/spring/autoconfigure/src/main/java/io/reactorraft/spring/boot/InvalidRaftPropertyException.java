@@ -15,6 +15,10 @@ public final class InvalidRaftPropertyException extends RuntimeException {
         this.action = action;
     }
 
+    static InvalidRaftPropertyException of(String property, String reason, String action) {
+        return new InvalidRaftPropertyException(property, reason, action, null);
+    }
+
     /** The name of the property, for instance {@code reactor-raft.members}. */
     public String property() {
         return property;

@@ -1,22 +1,23 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.spring.boot.internal.form.Runner;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextStoppedEvent;
 import reactor.core.publisher.Mono;
 
 /**
- * Stops the node after everything that can hold a lock. The last phase of the life cycle is too early: with {@code await-termination},
+ * Stops the node, or the client, after everything that can hold a lock. The last phase of the life cycle is too early: with {@code await-termination},
  * Spring waits for running tasks only when it destroys their executors.
  *
  * <p>No bean may depend on this one. Spring would destroy such a bean first, even if the node needs it.
  */
 final class LastStop implements DisposableBean, ApplicationListener<ContextStoppedEvent> {
-    private final NodeRunner runner;
+    private final Runner runner;
     private final DestructionOrder others;
     private final Shutdown shutdown;
 
-    LastStop(NodeRunner runner, DestructionOrder others, Shutdown shutdown) {
+    LastStop(Runner runner, DestructionOrder others, Shutdown shutdown) {
         this.runner = runner;
         this.others = others;
         this.shutdown = shutdown;

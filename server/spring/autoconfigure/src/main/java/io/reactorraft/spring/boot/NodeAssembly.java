@@ -1,49 +1,84 @@
 package io.reactorraft.spring.boot;
 
-import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
+import io.reactorraft.spring.boot.internal.discovery.DiscoveredNode;
+import io.reactorraft.spring.boot.internal.form.Exclusions;
+import io.reactorraft.spring.boot.internal.form.Form;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
-/** Puts the node together from the properties. Opens nothing. */
+/** Puts the node together from the properties, in each of its forms. Opens nothing. */
 final class NodeAssembly {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
     private static final String PREFIX = "reactor-raft.";
 
     /** The messages of the builder name the setting that it refuses, for instance {@code members(...)} or {@code clusterId}. */
-    private static final Pattern REFUSED = Pattern.compile("\\b(clusterId|groupId|members|address|dataDir|join)\\b");
+    private static final Pattern REFUSED =
+            Pattern.compile("\\b(clusterId|groupId|members|address|listen|dataDir|join)\\b");
+
+    private static final Pattern LOSS = Pattern.compile("(.+?)\\. Accept that with stateMayBeLost\\(\\).*");
 
     private final RaftProperties properties;
-    private final NodePlace place;
+    private final Environment environment;
 
-    NodeAssembly(RaftProperties properties, NodePlace place) {
+    NodeAssembly(RaftProperties properties, Environment environment) {
         this.properties = properties;
-        this.place = place;
+        this.environment = environment;
+    }
+
+    RaftNodeBuilder<?, ?> withFixedMembers(@Nullable StateMachine<?, ?> stateMachine) {
+        NodePlace place = NodePlace.of(properties, environment, () -> NodePlace.hostName(System.getenv()));
+        RaftNodeBuilder<?, ?> builder =
+                stateMachine == null ? RaftNode.builder(place.id()) : RaftNode.builder(place.id(), stateMachine);
+        builder.dataDir(dataDir(properties)).clusterId(properties.clusterId());
+        founders(builder, place);
+        join(builder, place.seeds());
+        addresses(builder, place.address(), place.listen());
+        return builder.foundWithout(properties.foundWithout().toArray(String[]::new));
+    }
+
+    /** Adds what the properties outside of {@code reactor-raft.discovery} say. */
+    RaftNodeBuilder<?, ?> withDiscovery(RaftNodeBuilder<?, ?> builder) {
+        if (Exclusions.isSet(environment, PREFIX + "cluster-id")) {
+            builder.clusterId(properties.clusterId());
+        }
+        if (StringUtils.hasText(properties.dataDir())) {
+            builder.dataDir(dataDir(properties));
+        }
+        addresses(builder, NodePlace.tidy(properties.address()), NodePlace.tidy(properties.listen()));
+        return builder;
+    }
+
+    RaftNodeBuilder<?, ?> standalone(@Nullable StateMachine<?, ?> stateMachine) {
+        LOG.warn(
+                "{} is true: this instance is a group of one, and keeps its state in memory. Every instance with this property leads",
+                Form.STANDALONE_PROPERTY);
+        return stateMachine == null ? RaftNode.standalone() : RaftNode.standalone(stateMachine);
     }
 
     /** The customizers have the last word, so they see everything that the properties say. */
-    RaftNode<?, ?> build(
-            RaftConfig config, @Nullable StateMachine<?, ?> stateMachine, Consumer<RaftNodeBuilder<?, ?>> customizers) {
-        RaftNodeBuilder<?, ?> builder =
-                stateMachine == null ? RaftNode.builder(place.id()) : RaftNode.builder(place.id(), stateMachine);
-        builder.dataDir(dataDir(properties)).config(config);
-        builder.clusterId(properties.clusterId()).groupId(properties.groupId());
-        founders(builder);
-        join(builder);
-        addresses(builder);
-        builder.foundWithout(properties.foundWithout().toArray(String[]::new));
+    RaftNode<?, ?> build(RaftNodeBuilder<?, ?> builder, List<RaftNodeBuilderCustomizer> customizers) {
+        builder.groupId(properties.groupId());
         properties.tags().forEach(builder::tag);
-        customizers.accept(builder);
-        return built(builder);
+        customizers.forEach(customizer -> customizer.customize(builder));
+        try {
+            return builder.build();
+        } catch (IllegalArgumentException refused) {
+            throw explained(refused);
+        }
     }
 
-    private void founders(RaftNodeBuilder<?, ?> builder) {
+    private static void founders(RaftNodeBuilder<?, ?> builder, NodePlace place) {
         try {
             builder.members(place.founders().toArray(String[]::new));
         } catch (IllegalArgumentException refused) {
@@ -64,8 +99,7 @@ final class NodeAssembly {
         return Path.of(path.startsWith("file:") ? path.substring("file:".length()) : path);
     }
 
-    private void join(RaftNodeBuilder<?, ?> builder) {
-        List<String> seeds = place.seeds();
+    private void join(RaftNodeBuilder<?, ?> builder, List<String> seeds) {
         if (seeds.isEmpty()) {
             return;
         }
@@ -76,24 +110,31 @@ final class NodeAssembly {
         }
     }
 
-    private void addresses(RaftNodeBuilder<?, ?> builder) {
-        String address = place.address();
+    private static void addresses(RaftNodeBuilder<?, ?> builder, @Nullable String address, @Nullable String listen) {
         if (address != null) {
             builder.address(address);
         }
-        String listen = place.listen();
         if (listen != null) {
             builder.listen(listen);
         }
     }
 
-    private static RaftNode<?, ?> built(RaftNodeBuilder<?, ?> builder) {
-        try {
-            return builder.build();
-        } catch (IllegalArgumentException refused) {
-            Matcher name = REFUSED.matcher(String.valueOf(refused.getMessage()));
-            throw name.find() ? refused(PREFIX + propertyName(name.group()), refused) : refused;
+    private static RuntimeException explained(IllegalArgumentException refused) {
+        String message = String.valueOf(refused.getMessage());
+        Matcher loss = LOSS.matcher(message);
+        if (loss.matches()) {
+            return new InvalidRaftPropertyException(
+                    DiscoveredNode.ACCEPT_LOSS,
+                    "is not true: " + loss.group(1),
+                    "Set " + DiscoveredNode.ACCEPT_LOSS + "=true if the application can fill that state again."
+                            + " Otherwise give each instance a volume, and use reactor-raft.dns.service or reactor-raft.members.",
+                    refused);
         }
+        Matcher name = REFUSED.matcher(message);
+        // No property is to blame if a customizer has called what only fixed members have.
+        return name.find() && !message.contains("is for groups with fixed members")
+                ? refused(PREFIX + propertyName(name.group()), refused)
+                : refused;
     }
 
     private static InvalidRaftPropertyException refused(String property, IllegalArgumentException refused) {

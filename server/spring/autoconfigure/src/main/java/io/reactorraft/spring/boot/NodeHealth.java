@@ -1,16 +1,21 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.Alarm;
+import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.Leadership;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
+import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
+import io.reactorraft.spring.boot.internal.form.HealthReport;
+import io.reactorraft.spring.boot.internal.form.HealthReport.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The health of the node, for the health contributors of Spring Boot 3 and 4. */
+/** The health of the node. */
 final class NodeHealth {
     private final RaftNode<?, ?> node;
     private final NodeRunner runner;
@@ -20,19 +25,7 @@ final class NodeHealth {
         this.runner = runner;
     }
 
-    /** The codes of Spring Boot. */
-    enum Status {
-        /** A leader is known and this node applies what it commits. */
-        UP,
-        /** Something is missing that may come by itself, for instance a majority of the members. */
-        OUT_OF_SERVICE,
-        /** The node has ended or applies nothing further: somebody has to act. */
-        DOWN
-    }
-
-    record Report(Status status, Map<String, Object> details) {}
-
-    Report report() {
+    HealthReport report() {
         RaftStatus status = node.status();
         Leadership leadership = status.leadership();
         Map<String, Object> details = new LinkedHashMap<>();
@@ -47,15 +40,16 @@ final class NodeHealth {
         if (!alarms.isEmpty()) {
             details.put("alarms", alarms);
         }
+        node.selfManaged().ifPresent(group -> details.put("discovery", DiscoveryReport.document(group.status())));
         String ended = runner.ended();
         String missing = ended != null ? ended : missing(status);
         if (missing != null) {
             details.put("reason", missing);
         }
         if (ended != null || isHalted(status)) {
-            return new Report(Status.DOWN, details);
+            return new HealthReport(Status.DOWN, details);
         }
-        return new Report(missing == null ? Status.UP : Status.OUT_OF_SERVICE, details);
+        return new HealthReport(missing == null ? Status.UP : Status.OUT_OF_SERVICE, details);
     }
 
     private @Nullable String missing(RaftStatus status) {
@@ -65,6 +59,13 @@ final class NodeHealth {
         }
         if (isHalted(status)) {
             return "the state machine failed on an entry";
+        }
+        DiscoveryStatus search =
+                node.selfManaged().map(SelfManagedGroup::status).orElse(null);
+        if (search != null) {
+            boolean serves = search.phase() == DiscoveryStatus.Phase.MEMBER
+                    && status.leadership().leaderId() != null;
+            return serves ? null : DiscoveryReport.reason(search, status.alarms());
         }
         if (status.leadership().leaderId() != null) {
             return null;

@@ -6,10 +6,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * Gives leadership up before everything else stops: {@link io.reactorraft.spring.LeaderOnly} methods end, streams of leadership complete,
- * listeners hear of it, and another member takes over. The node itself goes on as a follower until {@link LastStop} stops it, behind the
+ * listeners hear of it, and another member takes over. With discovery, the instance also gives its vote away. The node itself goes on, and keeps its locks, until {@link LastStop} stops it, behind the
  * web server, so requests under way get their answers.
  *
  * <p>Where {@link NodeReadiness} does not wait until the node has started, this does.
@@ -63,20 +64,38 @@ final class NodeLifecycle implements SmartLifecycle {
     public void stop(Runnable callback) {
         running = false;
         shutdown.begin();
+        leaving.begin(node.selfManaged().isPresent() ? giveTheVoteAway() : handOver())
+                .onErrorComplete() // is logged there
+                .doFinally(signal -> callback.run())
+                .subscribe();
+    }
+
+    /**
+     * Begins at once, since all instances of a rollout may stop together. Only a leader keeps its vote until the result is subscribed,
+     * which is when its calls have ended and its listeners know.
+     */
+    private Mono<Void> giveTheVoteAway() {
+        Sinks.Empty<Void> callsEnded = Sinks.empty();
+        node.beforeHandover(over -> callsEnded.asMono());
+        shutdown.beforeNodeStops(() -> leaving.awaitLastCalls().doFinally(signal -> callsEnded.tryEmitEmpty()));
+        Mono<Void> given = node.prepareToStop().cache();
+        given.subscribe(nothing -> {}, failed -> LOG.warn("The vote is given away when the node stops", failed));
+        return given.doFirst(callsEnded::tryEmitEmpty).timeout(shutdown.grace(), Mono.empty());
+    }
+
+    /** With fixed members the vote stays, and only leadership moves. */
+    private Mono<Void> handOver() {
+        shutdown.beforeNodeStops(leaving::awaitLastCalls);
         Mono<Void> handover = Mono.defer(
                         () -> node.status().leadership().leading() ? Handover.toBestVoter(node) : Mono.empty())
                 .doOnError(error -> LOG.info("Leadership is handed over when the node stops: {}", error.getMessage()))
                 .onErrorComplete()
                 .then();
-        shutdown.beforeNodeStops(leaving::awaitLastCalls);
         Mono<Void> repeats = Handover.repeatWhile(
                         () -> node.status().leadership().leading(), handover)
                 .takeUntilOther(node.closed().onErrorComplete());
-        leaving.begin(handover.doOnSuccess(first -> repeats.subscribe(
-                        nothing -> {}, failed -> LOG.warn("Leadership is handed over when the node stops", failed))))
-                .onErrorComplete() // is logged there
-                .doFinally(signal -> callback.run())
-                .subscribe();
+        return handover.doOnSuccess(first -> repeats.subscribe(
+                nothing -> {}, failed -> LOG.warn("Leadership is handed over when the node stops", failed)));
     }
 
     @Override

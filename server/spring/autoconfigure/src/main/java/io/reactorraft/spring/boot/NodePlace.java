@@ -28,10 +28,15 @@ record NodePlace(
     private static final String ID = "reactor-raft.id";
     private static final String MEMBERS = "reactor-raft.members";
     private static final String ALL_THAT_IS_NEEDED = """
-            Set these properties, with an id and a directory of its own for each instance:
+            Choose how the instances find each other. By a DNS name that lists them all, without volumes:
+                reactor-raft.discovery.name=orders-raft
+            Or as fixed members, with an id and a directory of its own for each instance:
                 reactor-raft.id=n1
                 reactor-raft.members=n1=host1:7001,n2=host2:7001,n3=host3:7001
                 reactor-raft.data-dir=/var/lib/application/raft
+            Or as clients of raft-server, with reactor-raft-spring-boot-starter-client:
+                reactor-raft.servers=host1:9001,host2:9001,host3:9001
+            On a laptop and in tests, reactor-raft.standalone=true makes a group of one.
             To run this application without a Raft node, set reactor-raft.enabled=false.""";
     private static final Pattern ORDINAL = Pattern.compile("(.+)-(\\d{1,9})");
 
@@ -84,7 +89,7 @@ record NodePlace(
     }
 
     /** An address as people type it; null: none is set. */
-    private static @Nullable String tidy(@Nullable String typed) {
+    static @Nullable String tidy(@Nullable String typed) {
         return typed == null || typed.isBlank() ? null : typed.replaceAll("\\s", "");
     }
 

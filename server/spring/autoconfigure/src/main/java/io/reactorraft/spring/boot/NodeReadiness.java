@@ -42,6 +42,7 @@ final class NodeReadiness implements ApplicationRunner, Ordered {
     @Override
     public void run(ApplicationArguments arguments) {
         runner.awaitOpened();
+        runner.awaitReadyToServe();
         Set<String> users = new HashSet<>();
         Stream.of(beans.getBeanNamesForType(RaftNode.class, true, false)).forEach(name -> addUsers(name, users));
         users.stream().filter(this::isRunner).findFirst().ifPresent(name -> {

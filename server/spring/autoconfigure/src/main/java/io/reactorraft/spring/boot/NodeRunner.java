@@ -2,14 +2,19 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.Ending;
 import io.reactorraft.RaftNode;
+import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
+import io.reactorraft.spring.boot.internal.form.HealthReport;
+import io.reactorraft.spring.boot.internal.form.KeepAlive;
+import io.reactorraft.spring.boot.internal.form.Runner;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -20,12 +25,14 @@ import reactor.core.publisher.Mono;
  *
  * <p>Only an {@link EarlyStart} opens the node while the context is built: builds that only process or train an application end before it starts.
  */
-final class NodeRunner implements SmartLifecycle, DisposableBean {
+final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
     /** Those that have started, of all contexts of this process. */
     private static final Set<NodeRunner> NODES = ConcurrentHashMap.newKeySet();
 
+    private static final Duration LOOK = Duration.ofMillis(50);
+
     private final RaftNode<?, ?> node;
-    private final CountDownLatch end = new CountDownLatch(1);
+    private final KeepAlive keepAlive = new KeepAlive();
     private final Timeouts timeouts;
     private final Shutdown shutdown;
     private final Consumer<@Nullable Throwable> endedByItself;
@@ -82,9 +89,7 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
             Mono<Void> begun = node.start().doOnSuccess(nothing -> opened()).cache();
             opened = begun;
             if (timeouts.keepsAlive()) {
-                Thread thread = new Thread(this::keepAlive, "raft-keep-alive");
-                thread.setDaemon(false); // the caller may be a daemon
-                thread.start();
+                keepAlive.begin();
             }
             asLibrary(() -> begun.subscribe(nothing -> {}, error -> {})); // awaitOpened tells of the error
             return begun;
@@ -103,8 +108,7 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
     }
 
     private InvalidRaftPropertyException noGroup() {
-        Object reason =
-                new NodeHealth(node, this).report().details().getOrDefault("reason", "the node has not caught up");
+        Object reason = health().details().getOrDefault("reason", "the node has not caught up");
         return new InvalidRaftPropertyException(
                 "reactor-raft.start-timeout",
                 "a bean has waited for the group for " + timeouts.start() + " while it was made: " + reason,
@@ -115,14 +119,6 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
     private void opened() {
         hasOpened = true;
         NODES.add(this);
-    }
-
-    private void keepAlive() {
-        try {
-            end.await();
-        } catch (InterruptedException leave) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Whether a context of this process has a node that has started. Tests keep their contexts, for instance. */
@@ -170,6 +166,31 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
         node.closed().subscribe(this::ended, this::failed);
     }
 
+    /**
+     * With discovery, waits until this instance is listed, and has caught up if there is a leader. A rollout would otherwise stop the last
+     * instance that has the state. A bootstrap is not waited for: old instances that never answer would hold the rollout up for ever.
+     */
+    void awaitReadyToServe() {
+        SelfManagedGroup group = node.selfManaged().orElse(null);
+        if (group == null) {
+            return;
+        }
+        Flux.interval(Duration.ZERO, LOOK)
+                .onBackpressureDrop()
+                .filter(look -> group.status().readyToServe() || shutdown.hasBegun() || ended != null)
+                .next()
+                .timeout(timeouts.start(), Mono.error(() -> notReady(group)))
+                .block();
+    }
+
+    private InvalidRaftPropertyException notReady(SelfManagedGroup group) {
+        return InvalidRaftPropertyException.of(
+                "reactor-raft.start-timeout",
+                "this instance is not ready after " + timeouts.start() + ": "
+                        + DiscoveryReport.reason(group.status(), node.status().alarms()),
+                "Remove that cause. If the state takes longer to copy, or reactor-raft.discovery.settle is longer, give the start more time.");
+    }
+
     /** Waits until a leader is known, as long as the start may take. Then the caller goes on, and learns what is missing. */
     void awaitGroup() {
         node.ready().timeout(timeouts.start(), Mono.empty()).onErrorComplete().block();
@@ -189,6 +210,11 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
         }
     }
 
+    @Override
+    public HealthReport health() {
+        return new NodeHealth(node, this).report();
+    }
+
     /** Why the node does nothing any more; null: it runs, or the application stops. */
     @Nullable
     String ended() {
@@ -201,21 +227,22 @@ final class NodeRunner implements SmartLifecycle, DisposableBean {
         return hasOpened ? null : "the node starts, and reads its log back";
     }
 
-    /** Ends the node. Never fails. */
-    Mono<Void> end() {
+    @Override
+    public Mono<Void> end() {
         shutdown.begin();
         stopped = true;
         NODES.remove(this);
-        end.countDown();
+        keepAlive.end();
         return node.stop().timeout(timeouts.stop(), Mono.empty());
     }
 
-    boolean hasEnded() {
+    @Override
+    public boolean hasEnded() {
         return stopped;
     }
 
-    /** Whether the context has stopped all beans with a life cycle. */
-    boolean isPastItsPhase() {
+    @Override
+    public boolean isPastItsPhase() {
         return pastItsPhase;
     }
 

@@ -1,19 +1,19 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.Discovery;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
-import io.reactorraft.spi.LogStore;
-import io.reactorraft.spi.RaftMetrics;
-import io.reactorraft.spi.SnapshotStore;
-import io.reactorraft.spi.Tracing;
-import io.reactorraft.spi.Transport;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.discovery.DiscoveredNode;
+import io.reactorraft.spring.boot.internal.discovery.DiscoveryProperties;
+import io.reactorraft.spring.boot.internal.discovery.GroupEvents;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Instance;
-import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
-import java.time.Duration;
-import java.util.List;
+import io.reactorraft.spring.boot.internal.form.KeepAlive;
+import io.reactorraft.spring.boot.internal.form.OnForm;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -21,46 +21,24 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
-import org.springframework.context.annotation.Lazy;
-import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Makes the application a member of a Raft group: a {@link RaftNode} that starts and stops with it. */
 @AutoConfiguration
-@Conditional(OnRaftEnabled.class)
-@EnableConfigurationProperties({RaftProperties.class, RaftTuning.class, LeaderOnlyProperties.class})
+@Conditional({OnRaftEnabled.class, OnForm.Node.class})
+@Import(ApplicationBeans.class)
+@EnableConfigurationProperties(DiscoveryProperties.class)
 public class RaftAutoConfiguration {
 
     /** Knows the types of the node's commands and results, so that {@code RaftNode<Long, Long>} can be injected. */
     @Bean
     static NodeTypes raftNodeTypes() {
         return new NodeTypes();
-    }
-
-    @Bean
-    static LeaderOnlyProcessor raftLeaderOnlyProcessor() {
-        return new LeaderOnlyProcessor();
-    }
-
-    @Bean
-    static DestructionOrder raftDestructionOrder(ConfigurableListableBeanFactory beans) {
-        return new DestructionOrder(beans);
-    }
-
-    /** The bean has a full name, because Spring would give the short one to a class {@code RaftConfig} of the application. */
-    @Bean("io.reactorraft.RaftConfig")
-    @ConditionalOnMissingBean
-    static RaftConfig raftNodeConfig(
-            ConfigurableEnvironment environment,
-            ObjectProvider<PropertySourcesPlaceholderConfigurer> files,
-            ObjectProvider<RaftTuning> tuning) {
-        return NodeConfig.isTuned(environment, files) ? NodeConfig.of(tuning.getObject()) : RaftConfig.defaults();
     }
 
     /** The node. {@link LastStop} ends it, not the container's guess at a method of that name. */
@@ -70,15 +48,28 @@ public class RaftAutoConfiguration {
             RaftProperties properties,
             RaftConfig config,
             ObjectProvider<StateMachine<?, ?>> stateMachine,
-            ObjectProvider<RaftNodeBuilderCustomizer> customizers,
             InjectedNode injected,
+            ConfigurableListableBeanFactory beans,
             Environment environment) {
-        NodePlace place = NodePlace.of(properties, environment, () -> NodePlace.hostName(System.getenv()));
-        return injected.of(new NodeAssembly(properties, place)
-                .build(
-                        config,
-                        stateMachine.getIfAvailable(),
-                        builder -> customizers.orderedStream().forEach(customizer -> customizer.customize(builder))));
+        NodeAssembly assembly = new NodeAssembly(properties, environment);
+        RaftNodeBuilder<?, ?> builder = switch (Form.of(environment, beans)) {
+            case FIXED -> assembly.withFixedMembers(stateMachine.getIfAvailable());
+            case DISCOVERY -> assembly.withDiscovery(discovered(beans, environment, stateMachine));
+            case STANDALONE -> assembly.standalone(stateMachine.getIfAvailable());
+            case SERVERS -> throw new AssertionError("a client has no node");
+        };
+        return injected.of(assembly.build(
+                builder.config(config),
+                beans.getBeanProvider(RaftNodeBuilderCustomizer.class)
+                        .orderedStream()
+                        .toList()));
+    }
+
+    private static RaftNodeBuilder<?, ?> discovered(
+            BeanFactory beans, Environment environment, ObjectProvider<StateMachine<?, ?>> stateMachine) {
+        return new DiscoveredNode(
+                        beans.getBean(DiscoveryProperties.class), environment, InvalidRaftPropertyException::of)
+                .builder(beans.getBeanProvider(Discovery.class).getIfAvailable(), stateMachine.getIfAvailable());
     }
 
     @Bean
@@ -92,26 +83,9 @@ public class RaftAutoConfiguration {
     }
 
     @Bean
-    LeadershipStreams raftLeadershipStreams() {
-        return new LeadershipStreams();
-    }
-
-    /** What the application has beans for is used instead of what is found on the class path. */
-    @Bean
     @Order(Integer.MIN_VALUE)
-    RaftNodeBuilderCustomizer raftNodeParts(
-            ObjectProvider<Transport> transport,
-            ObjectProvider<LogStore> log,
-            ObjectProvider<SnapshotStore> snapshots,
-            ObjectProvider<RaftMetrics> metrics,
-            ObjectProvider<Tracing> tracing) {
-        return builder -> {
-            transport.ifAvailable(builder::transport);
-            log.ifAvailable(builder::logStore);
-            snapshots.ifAvailable(builder::snapshotStore);
-            metrics.ifAvailable(builder::metrics);
-            tracing.ifAvailable(builder::tracing);
-        };
+    RaftNodeBuilderCustomizer raftNodeParts(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new NodeParts(beans, Form.of(environment, beans));
     }
 
     @Bean
@@ -121,14 +95,8 @@ public class RaftAutoConfiguration {
     }
 
     @Bean
-    LeadershipEvents raftLeadershipEvents(
-            RaftLeadership leadership, LeadershipStreams streams, ApplicationEventPublisher events) {
-        return new LeadershipEvents(leadership, streams, events);
-    }
-
-    @Bean
-    Shutdown raftShutdown(ConfigurableApplicationContext context, RaftConfig config) {
-        return new Shutdown(context::isClosed, config.stopGrace());
+    GroupEvents raftGroupEvents(RaftNode<?, ?> node, ApplicationEventPublisher events) {
+        return new GroupEvents(node, events);
     }
 
     @Bean
@@ -143,16 +111,10 @@ public class RaftAutoConfiguration {
             RaftConfig config,
             Shutdown shutdown,
             ApplicationContext application) {
-        boolean keepsAlive = application.getEnvironment().getProperty("spring.main.keep-alive", Boolean.class, true);
+        boolean keepsAlive = KeepAlive.isWanted(application.getEnvironment());
         NodeRunner.Timeouts timeouts =
                 new NodeRunner.Timeouts(properties.startTimeout(), config.stopGrace(), keepsAlive);
         return new NodeRunner(node, timeouts, shutdown, new NodeEnding(application, properties, System::exit));
-    }
-
-    @Bean
-    @Lazy(false)
-    LastStop raftLastStop(NodeRunner runner, DestructionOrder others, Shutdown shutdown) {
-        return new LastStop(runner, others, shutdown);
     }
 
     @Bean
@@ -164,17 +126,5 @@ public class RaftAutoConfiguration {
     NodeLifecycle raftNodeLifecycle(
             RaftNode<?, ?> node, NodeRunner runner, Shutdown shutdown, Leaving leaving, ApplicationContext context) {
         return new NodeLifecycle(node, runner, shutdown, leaving, !NodeReadiness.waitsIn(context));
-    }
-
-    @Bean
-    Leaving raftNodeLeaving(
-            LeaderOnlyProcessor leaderOnly,
-            LeadershipStreams streams,
-            List<LeadershipEvents> events,
-            LeaderOnlyProperties properties,
-            RaftConfig config) {
-        Duration limit = properties.stopTimeout();
-        Duration lastLimit = limit.compareTo(config.stopGrace()) < 0 ? limit : config.stopGrace();
-        return new Leaving(leaderOnly.guards(), streams, events, limit, lastLimit);
     }
 }

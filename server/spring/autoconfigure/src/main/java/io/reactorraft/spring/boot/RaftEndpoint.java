@@ -8,6 +8,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.SnapshotMeta;
+import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,6 +70,7 @@ final class RaftEndpoint {
         document.put("alarms", status.alarms().stream().map(RaftEndpoint::alarm).toList());
         document.put(
                 "members", status.peers().stream().map(RaftEndpoint::member).toList());
+        node.selfManaged().ifPresent(group -> document.put("discovery", DiscoveryReport.document(group.status())));
         return document;
     }
 
@@ -125,6 +127,7 @@ final class RaftEndpoint {
             case "replace" -> answer(() -> node.membership().replace(member).map(RaftEndpoint::changed));
             case "remove" -> answer(() -> node.membership().remove(member).map(RaftEndpoint::changed));
             case "skip" -> answer(() -> skip(member, Set.of()));
+            case "bootstrap-without" -> answer(() -> bootstrapWithout(member));
             default -> unknown(action);
         };
     }
@@ -147,6 +150,14 @@ final class RaftEndpoint {
             case "skip" -> answer(() -> skip(member, ids(address)));
             default -> unknown(action);
         };
+    }
+
+    private Mono<Map<String, Object>> bootstrapWithout(String address) {
+        return node.selfManaged()
+                .orElseThrow(() -> new RaftException.Rejected(
+                        "this group has fixed members: restart its instances with reactor-raft.found-without instead"))
+                .bootstrapWithout(address)
+                .thenReturn(Map.of("without", address));
     }
 
     private static Set<String> ids(String separatedByCommas) {
@@ -177,7 +188,7 @@ final class RaftEndpoint {
                 WebEndpointResponse.STATUS_NOT_FOUND,
                 "'" + action
                         + "' is no action: post to snapshot, leader/{id}, replace/{id}, remove/{id}, skip/{index},"
-                        + " skip/{index}/{absent voters} or add/{id}/{host:port}");
+                        + " skip/{index}/{absent voters}, bootstrap-without/{address} or add/{id}/{host:port}");
     }
 
     private static WebEndpointResponse<Map<String, Object>> answer(Supplier<Mono<Map<String, Object>>> request) {

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.spring.boot.internal.form.OnForm;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
@@ -8,7 +9,7 @@ import org.springframework.core.annotation.Order;
 
 /** Lets one survivor go on alone, if {@code reactor-raft.force-new-cluster} names it. */
 @AutoConfiguration(before = RaftAutoConfiguration.class)
-@Conditional(OnRaftEnabled.class)
+@Conditional({OnRaftEnabled.class, OnForm.Fixed.class})
 @EnableConfigurationProperties(RecoveryProperties.class)
 public class RaftRecoveryAutoConfiguration {
 

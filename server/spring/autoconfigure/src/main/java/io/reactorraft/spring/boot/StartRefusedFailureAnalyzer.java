@@ -31,7 +31,7 @@ final class StartRefusedFailureAnalyzer extends AbstractFailureAnalyzer<StartRef
         return switch (kind) {
             case ADDRESS ->
                 "If another process uses the port, stop it. Otherwise correct this node's address in reactor-raft.members"
-                        + " or reactor-raft.address. If the node should listen elsewhere than at that address, set"
+                        + " or reactor-raft.address, or its port in reactor-raft.discovery.port. If the node should listen elsewhere than at that address, set"
                         + " reactor-raft.listen, for instance to 0.0.0.0:7001.";
             case LOCKED -> "Stop the other process, or give this node a directory of its own in reactor-raft.data-dir.";
             case FOREIGN ->

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.wal.ChronicleLogStore;
 import java.io.IOException;
@@ -89,7 +90,7 @@ class NodeReadinessTest {
         }
 
         private void see(ConfigurableApplicationContext context) {
-            NodeHealth.Report health =
+            HealthReport health =
                     new NodeHealth(context.getBean(RaftNode.class), context.getBean(NodeRunner.class)).report();
             seen.add(health.status() + " " + health.details().get("reason"));
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.spi.Transport;
+import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.testkit.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,7 @@ class StatefulSetTest {
                     "it waits for the others",
                     () -> String.valueOf(health.report().details().get("reason"))
                             .matches(".*waits for orders-1.*orders-2.*"));
-            assertThat(health.report().status()).isEqualTo(NodeHealth.Status.OUT_OF_SERVICE);
+            assertThat(health.report().status()).isEqualTo(HealthReport.Status.OUT_OF_SERVICE);
         });
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.form;
 
+import io.reactorraft.Discovery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -41,9 +42,7 @@ public enum Form {
         if (servers.stream().anyMatch(StringUtils::hasText)) {
             return beans != null && beans.containsBeanDefinition(TEST_NODE) ? STANDALONE : SERVERS;
         }
-        return StringUtils.hasText(
-                        properties.bind(DISCOVERY_PROPERTY, String.class).orElse(""))
-                ? DISCOVERY
-                : FIXED;
+        boolean hasBean = beans != null && beans.getBeanNamesForType(Discovery.class, true, false).length > 0;
+        return hasBean || Exclusions.isSet(environment, DISCOVERY_PROPERTY) ? DISCOVERY : FIXED;
     }
 }

@@ -1,0 +1,77 @@
+package io.reactorraft.spring.boot;
+
+import io.reactorraft.RaftConfig;
+import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.form.Runner;
+import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
+import java.time.Duration;
+import java.util.List;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** The beans that an application has with a node and as a client of servers: leader-only work, events, and the order of a shutdown. */
+@EnableConfigurationProperties({RaftProperties.class, RaftTuning.class, LeaderOnlyProperties.class})
+class ApplicationBeans {
+
+    @Bean
+    static LeaderOnlyProcessor raftLeaderOnlyProcessor() {
+        return new LeaderOnlyProcessor();
+    }
+
+    @Bean
+    static DestructionOrder raftDestructionOrder(ConfigurableListableBeanFactory beans) {
+        return new DestructionOrder(beans);
+    }
+
+    /** The bean has a full name, because Spring would give the short one to a class {@code RaftConfig} of the application. */
+    @Bean("io.reactorraft.RaftConfig")
+    @ConditionalOnMissingBean
+    static RaftConfig raftNodeConfig(
+            ConfigurableEnvironment environment,
+            ObjectProvider<PropertySourcesPlaceholderConfigurer> files,
+            ObjectProvider<RaftTuning> tuning) {
+        return NodeConfig.isTuned(environment, files) ? NodeConfig.of(tuning.getObject()) : RaftConfig.defaults();
+    }
+
+    @Bean
+    LeadershipStreams raftLeadershipStreams() {
+        return new LeadershipStreams();
+    }
+
+    @Bean
+    LeadershipEvents raftLeadershipEvents(
+            RaftLeadership leadership, LeadershipStreams streams, ApplicationEventPublisher events) {
+        return new LeadershipEvents(leadership, streams, events);
+    }
+
+    @Bean
+    Shutdown raftShutdown(ConfigurableApplicationContext context, RaftConfig config) {
+        return new Shutdown(context::isClosed, config.stopGrace());
+    }
+
+    @Bean
+    @Lazy(false)
+    LastStop raftLastStop(Runner runner, DestructionOrder others, Shutdown shutdown) {
+        return new LastStop(runner, others, shutdown);
+    }
+
+    @Bean
+    Leaving raftNodeLeaving(
+            LeaderOnlyProcessor leaderOnly,
+            LeadershipStreams streams,
+            List<LeadershipEvents> events,
+            LeaderOnlyProperties properties,
+            Shutdown shutdown) {
+        Duration limit = properties.stopTimeout();
+        Duration lastLimit = limit.compareTo(shutdown.grace()) < 0 ? limit : shutdown.grace();
+        return new Leaving(leaderOnly.guards(), streams, events, limit, lastLimit);
+    }
+}

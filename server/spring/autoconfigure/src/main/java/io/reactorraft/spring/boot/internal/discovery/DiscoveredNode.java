@@ -1,0 +1,125 @@
+package io.reactorraft.spring.boot.internal.discovery;
+
+import io.reactorraft.Discovery;
+import io.reactorraft.RaftNode;
+import io.reactorraft.RaftNodeBuilder;
+import io.reactorraft.StateMachine;
+import io.reactorraft.spring.boot.internal.form.Exclusions;
+import io.reactorraft.spring.boot.internal.form.Form;
+import io.reactorraft.spring.boot.internal.form.Refusals;
+import io.reactorraft.wal.ChronicleLogStore;
+import io.reactorraft.wal.WalConfig;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/** Turns {@code reactor-raft.discovery.*} into a builder, and names the property that it refuses. Opens nothing. */
+public final class DiscoveredNode {
+    public static final String ACCEPT_LOSS = "reactor-raft.discovery.state-may-be-lost";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiscoveredNode.class);
+    private static final String PREFIX = "reactor-raft.discovery.";
+    private static final int MAX_PORT = 65_535;
+
+    private final DiscoveryProperties properties;
+    private final Environment environment;
+    private final Refusals refusals;
+
+    public DiscoveredNode(DiscoveryProperties properties, Environment environment, Refusals refusals) {
+        this.properties = properties;
+        this.environment = environment;
+        this.refusals = refusals;
+    }
+
+    /** Takes the application's own discovery if there is one, and DNS otherwise. */
+    public RaftNodeBuilder<?, ?> builder(@Nullable Discovery own, @Nullable StateMachine<?, ?> stateMachine) {
+        refuseFixedMembers(own == null ? Form.DISCOVERY_PROPERTY : "the bean of type Discovery");
+        Discovery discovery = own == null ? dns() : own;
+        RaftNodeBuilder<?, ?> builder =
+                stateMachine == null ? RaftNode.builder(discovery) : RaftNode.builder(discovery, stateMachine);
+        set("settle", () -> builder.settle(properties.settle()));
+        set("voters", () -> builder.maxVoters(properties.voters()));
+        String zone = properties.zone();
+        if (zone != null && !zone.isBlank()) {
+            builder.tag("zone", zone.strip());
+        }
+        if (properties.stateMayBeLost()) {
+            builder.stateMayBeLost();
+        }
+        String application = environment.getProperty("spring.application.name", "");
+        if (discovery.serviceNames().isEmpty() && StringUtils.hasText(application)) {
+            builder.clusterId(application.strip()); // an old address may belong to another application by now
+        }
+        if (ClassUtils.isPresent(
+                "io.reactorraft.wal.ChronicleLogStore", getClass().getClassLoader())) {
+            LogWithoutFsync.giveTo(builder);
+        }
+        if (Exclusions.isSet(environment, "reactor-raft.data-dir")) {
+            LOG.warn(
+                    "With discovery, reactor-raft.data-dir holds temporary directories only. No state outlives the last instance");
+        }
+        return builder;
+    }
+
+    private void refuseFixedMembers(String chosenBy) {
+        Stream<String> set = Stream.concat(Stream.of("reactor-raft.id"), Exclusions.OF_FIXED_MEMBERS.stream())
+                .filter(property -> Exclusions.isSet(environment, property));
+        boolean learner = Binder.get(environment)
+                .bind("reactor-raft.learner", Boolean.class)
+                .orElse(false);
+        String[] wrong = Stream.concat(set, learner ? Stream.of("reactor-raft.learner") : Stream.empty())
+                .toArray(String[]::new);
+        if (wrong.length > 0) {
+            throw refusals.of(
+                    wrong[0],
+                    "is for groups with fixed members, but " + chosenBy
+                            + " chooses discovery, where the group gives out ids and votes by itself",
+                    "Remove " + String.join(" and ", wrong)
+                            + " to use discovery, which begins a new and empty group. Or remove " + chosenBy
+                            + " to keep fixed members and their data.");
+        }
+    }
+
+    private Discovery dns() {
+        int port = properties.port();
+        if (port < 1 || port > MAX_PORT) {
+            throw refusals.of(
+                    PREFIX + "port",
+                    "a port is 1 to " + MAX_PORT + ", got " + port,
+                    "Set the same port on all instances, or remove the property to use 7001.");
+        }
+        try {
+            return Discovery.dns(String.valueOf(properties.name()), port);
+        } catch (IllegalArgumentException refused) {
+            throw refusals.of(
+                    Form.DISCOVERY_PROPERTY,
+                    String.valueOf(refused.getMessage()),
+                    "Set it to the name of the headless service alone. The port has the property " + PREFIX + "port.");
+        }
+    }
+
+    private void set(String property, Runnable setter) {
+        try {
+            setter.run();
+        } catch (IllegalArgumentException refused) {
+            throw refusals.of(
+                    PREFIX + property,
+                    String.valueOf(refused.getMessage())
+                            .replaceFirst("^\\w+ ", ""), // without the builder's name for it
+                    "Change " + PREFIX + property + ", or remove it to use the default.");
+        }
+    }
+
+    /** A class of its own, since an application with its own log may lack the library. */
+    private static final class LogWithoutFsync {
+        /** No process opens the directory of a membership again. */
+        static void giveTo(RaftNodeBuilder<?, ?> builder) {
+            builder.logStores(() -> new ChronicleLogStore(WalConfig.defaults().withSyncEntries(false)));
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.reactorraft.spring.boot.internal.discovery;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.context.annotation.Lazy;
+
+/**
+ * How instances without ids and volumes find each other.
+ *
+ * @param name DNS name that lists the addresses of all running instances, ready or not. A bean of type Discovery replaces it.
+ * @param port Port of each instance for its peers.
+ * @param settle How long an instance waits before it may bootstrap a group: the age of the oldest possible list, plus 5 s. Below 30 s
+ *     only for development.
+ * @param voters Largest number of voters, 3 or 5.
+ * @param zone Zone of this instance. The group spreads its voters over the zones.
+ * @param stateMayBeLost Whether the application accepts that its own replicated state is lost with the last instance, and that a lost
+ *     majority may take the last acknowledged writes with it.
+ */
+@Lazy
+@ConfigurationProperties("reactor-raft.discovery")
+public record DiscoveryProperties(
+        @Nullable String name,
+        @DefaultValue("7001") int port,
+
+        @DefaultValue("40s") @DurationUnit(ChronoUnit.SECONDS)
+        Duration settle,
+
+        @DefaultValue("5") int voters,
+        @Nullable String zone,
+        @DefaultValue("false") boolean stateMayBeLost) {}

@@ -1,0 +1,76 @@
+package io.reactorraft.spring.boot.internal.discovery;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.DiscoveryStatus;
+import io.reactorraft.GroupBegan;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What health and the actuator say of a group that looks after itself. */
+public final class DiscoveryReport {
+    /** The alarms that name an address and say what to do. */
+    private static final Set<Alarm.Kind> WAITS =
+            Set.of(Alarm.Kind.NOT_LISTED, Alarm.Kind.NOT_FOUNDED, Alarm.Kind.NO_MAJORITY);
+
+    private DiscoveryReport() {}
+
+    /** Plain maps and lists, which every JSON mapper can write. */
+    public static Map<String, Object> document(DiscoveryStatus status) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("phase", status.phase().name());
+        if (status.address() != null) {
+            document.put("address", status.address());
+        }
+        document.put("listed", status.listed());
+        document.put(
+                "waitsFor",
+                status.waitsFor().stream()
+                        .map(wait -> Map.of("address", wait.address(), "reason", wait.reason()))
+                        .toList());
+        GroupBegan group = status.group();
+        if (group != null) {
+            document.put("bootstrap", document(group));
+        }
+        document.put("savedStates", status.savedStates());
+        return document;
+    }
+
+    private static Map<String, Object> document(GroupBegan group) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("time", group.time().toString());
+        document.put("state", group.origin().description());
+        document.put("by", group.founderId());
+        document.put("firstTerm", group.firstTerm());
+        return document;
+    }
+
+    /** Why this instance knows no leader, or is not ready. */
+    public static String reason(DiscoveryStatus status, List<Alarm> alarms) {
+        String advice = alarms.stream()
+                .filter(alarm -> WAITS.contains(alarm.kind()))
+                .map(Alarm::message)
+                .collect(Collectors.joining("; "));
+        if (!advice.isEmpty()) {
+            return advice;
+        }
+        String waits =
+                status.waitsFor().stream().map(wait -> "; " + wait.reason()).collect(Collectors.joining());
+        return phase(status.phase()) + waits;
+    }
+
+    private static String phase(DiscoveryStatus.Phase phase) {
+        return switch (phase) {
+            case UNLISTED -> "the discovery does not list this instance yet";
+            case SETTLING ->
+                "this instance has found no group, and waits for reactor-raft.discovery.settle before it may bootstrap a group";
+            case SEARCHING ->
+                "this instance has found no group, and asks the listed instances which of them bootstraps a group";
+            case JOINING -> "this instance joins its group, and has not caught up yet";
+            case MEMBER -> "no leader is known";
+            case ENDING -> "this instance ends its membership";
+        };
+    }
+}
