@@ -1,9 +1,10 @@
 package io.reactorraft.spring.boot;
 
-import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.form.Instance;
+import io.reactorraft.spring.boot.internal.form.OnCoordination;
 import io.reactorraft.spring.boot.internal.jobs.JobLeadership;
 import io.reactorraft.spring.boot.internal.jobs.NamedLeaderships;
 import org.springframework.beans.factory.ObjectProvider;
@@ -13,13 +14,15 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.Order;
 
-/** Offers locks, leaderships and a shared map, if the application has the library for them. */
+/** Offers locks, leaderships and a shared map, if the application has asked for them: see {@code OnCoordination}. */
 @AutoConfiguration(after = RaftAutoConfiguration.class)
 @ConditionalOnClass(Coordination.class)
-@ConditionalOnBean(NodeRunner.class)
+@Conditional(OnCoordination.class)
+@ConditionalOnBean(Instance.class)
 public class RaftCoordinationAutoConfiguration {
 
     /**
@@ -28,6 +31,7 @@ public class RaftCoordinationAutoConfiguration {
      */
     @Bean
     @Order(Integer.MIN_VALUE)
+    @ConditionalOnBean(NodeRunner.class)
     RaftNodeBuilderCustomizer raftCoordinationPart() {
         return builder -> builder.part("coordination", Coordination.state());
     }
@@ -39,6 +43,7 @@ public class RaftCoordinationAutoConfiguration {
     @Bean
     @Lazy
     @ConditionalOnMissingBean
+    @ConditionalOnBean(NodeRunner.class)
     Coordination raftCoordination(NodeRunner runner, RaftNode<?, ?> node) {
         return Coordination.of(node);
     }
@@ -49,6 +54,7 @@ public class RaftCoordinationAutoConfiguration {
      */
     @Bean
     @Lazy(false)
+    @ConditionalOnBean(NodeRunner.class)
     SmartInitializingSingleton raftCoordinationStart(ObjectProvider<Coordination> coordinations, RaftNode<?, ?> node) {
         return () -> {
             if (hasThePart(node)) {
@@ -74,15 +80,16 @@ public class RaftCoordinationAutoConfiguration {
 
     /** The runner is made here, so that no other thread has to make it while the context is built. */
     @Bean
-    CoordinationCalls raftCoordinationCalls(NodeRunner runner, EarlyStart early, Shutdown shutdown, RaftConfig config) {
+    CoordinationCalls raftCoordinationCalls(ObjectProvider<NodeRunner> runner, EarlyStart early, Shutdown shutdown) {
+        runner.ifAvailable(made -> {});
         LockHolders holders = new LockHolders();
-        shutdown.beforeNodeStops(() -> holders.awaitUnlocks(config.stopGrace()));
+        shutdown.beforeNodeStops(() -> holders.awaitUnlocks(shutdown.grace()));
         return new CoordinationCalls(early, holders);
     }
 
     /** For methods with {@code @LeaderOnly("name")}. */
     @Bean
-    NamedLeaderships raftNamedLeaderships(ObjectProvider<Coordination> coordination, RaftNode<?, ?> node) {
-        return name -> new JobLeadership(name, coordination.getObject().leadership(name), node.id(), leads -> {});
+    NamedLeaderships raftNamedLeaderships(ObjectProvider<Coordination> coordination, Instance instance) {
+        return name -> new JobLeadership(name, coordination.getObject().leadership(name), instance::id, leads -> {});
     }
 }

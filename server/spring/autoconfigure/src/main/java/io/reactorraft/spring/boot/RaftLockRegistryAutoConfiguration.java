@@ -1,7 +1,7 @@
 package io.reactorraft.spring.boot;
 
-import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.form.Instance;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -29,9 +29,9 @@ public class RaftLockRegistryAutoConfiguration {
     RoleLeaderships raftRoleLeaderships(
             IntegrationProperties properties,
             ObjectProvider<Coordination> coordination,
-            RaftNode<?, ?> node,
+            Instance instance,
             ApplicationEventPublisher events) {
         return new RoleLeaderships(
-                properties.roles(), role -> new RoleLeadership(role, node.id(), coordination.getObject(), events));
+                properties.roles(), role -> new RoleLeadership(role, instance, coordination.getObject(), events));
     }
 }

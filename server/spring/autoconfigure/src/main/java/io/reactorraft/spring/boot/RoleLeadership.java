@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.jobs.JobLeadership;
 import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +32,11 @@ final class RoleLeadership implements Context {
             isWithdrawing; // then the endpoints have stopped, and their thread must not wait for itself
     private @Nullable Boolean told; // whether it leads, as the listeners know it; null: they know nothing
 
-    RoleLeadership(String role, String instance, Coordination coordination, ApplicationEventPublisher events) {
+    RoleLeadership(String role, Instance instance, Coordination coordination, ApplicationEventPublisher events) {
         this.role = role;
         this.events = events;
         this.listeners = Executors.newSingleThreadExecutor(OwnThreads.named("raft-role-" + role));
-        this.leadership = new JobLeadership(role, coordination.leadership(role), instance, this::changed);
+        this.leadership = new JobLeadership(role, coordination.leadership(role), instance::id, this::changed);
     }
 
     /** The leadership is given back when this returns, so a loss waits until the endpoints have stopped. */

@@ -4,6 +4,7 @@ import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -25,7 +26,7 @@ public final class JobLeadership implements NamedLeaderships.Candidate {
 
     private final String name;
     private final Election election;
-    private final String instance;
+    private final Supplier<String> instance;
     private final Consumer<Boolean> told;
     private final Sinks.Empty<Void> hasLed = Sinks.empty();
     private final Disposable.Swap standing = Disposables.swap();
@@ -49,11 +50,11 @@ public final class JobLeadership implements NamedLeaderships.Candidate {
     /**
      * Does nothing yet.
      *
-     * @param instance the id of this one
+     * @param instance the id of this instance, which changes with each membership
      * @param told is given true when this instance begins to lead, and then false when it ceases to; may block only for false,
      *     and the leadership is given back after that
      */
-    public JobLeadership(String name, Election election, String instance, Consumer<Boolean> told) {
+    public JobLeadership(String name, Election election, Supplier<String> instance, Consumer<Boolean> told) {
         this.told = told;
         this.name = name;
         this.election = election;
@@ -97,7 +98,7 @@ public final class JobLeadership implements NamedLeaderships.Candidate {
     @Override
     public Mono<Void> decided() {
         Mono<Void> anotherLeads = election.leader()
-                .filter(leader -> leader.isPresent() && !leader.get().equals(instance))
+                .filter(leader -> leader.isPresent() && !leader.get().equals(instance.get()))
                 .next()
                 .then();
         return Mono.firstWithSignal(hasLed.asMono(), anotherLeads);

@@ -2,21 +2,26 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.context.ContextView;
 
 /**
- * Counts the calls of {@link io.reactorraft.spring.LeaderOnly} methods that run under one leadership. A planned stop takes no new ones,
- * and waits for these. What they call themselves goes on, so none ends half done.
+ * Counts the calls of {@link io.reactorraft.spring.LeaderOnly} methods that run under one leadership. A planned stop or handover takes no
+ * new ones, and waits for these. What they call themselves goes on, so none ends half done. Thread-safe.
  */
 final class LeaderCalls {
     private final ThreadLocal<Boolean> inside;
     private final Sinks.Empty<Void> closing = Sinks.empty();
     private final Sinks.Empty<Void> overdue = Sinks.empty();
-    private final Sinks.Empty<Void> idle = Sinks.empty();
+    private final Sinks.Many<Boolean> taking = Sinks.many().replay().latestOrDefault(true);
+    private Sinks.Empty<Void> refusing = Sinks.empty();
+    private Sinks.@Nullable Empty<Void> idle;
     private int running;
-    private boolean closed;
+
+    /** The handovers that are under way, and one for a stop. */
+    private int refusals;
 
     LeaderCalls() {
         this(new ThreadLocal<>());
@@ -37,11 +42,21 @@ final class LeaderCalls {
     }
 
     private synchronized boolean begin(boolean isPart) {
-        if (closed && (!isPart || running == 0)) { // after the last call, the leadership is being given up
+        if (refusals > 0 && (!isPart || running == 0)) { // after the last call, the leadership is being given up
             return false;
         }
         running++;
         return true;
+    }
+
+    /**
+     * Begins a call that nobody else would make: the run of a firing that is claimed. {@link #end} has to follow.
+     *
+     * @return whether a stop or handover will wait for the call. It may be past its wait already
+     */
+    synchronized boolean beginAnyway() {
+        running++;
+        return refusals == 0;
     }
 
     /** Whether this is part of a call that runs, on this thread or in this subscription. */
@@ -50,12 +65,15 @@ final class LeaderCalls {
     }
 
     void end() {
-        boolean isLast;
+        Sinks.Empty<Void> waiting = null;
         synchronized (this) {
-            isLast = --running == 0 && closed;
+            if (--running == 0) {
+                waiting = idle;
+                idle = null;
+            }
         }
-        if (isLast) {
-            idle.tryEmitEmpty();
+        if (waiting != null) {
+            waiting.tryEmitEmpty();
         }
     }
 
@@ -73,7 +91,17 @@ final class LeaderCalls {
         }
     }
 
-    /** Completes when no more calls are taken. A stream ends then, since it may have no end of its own. */
+    /** Completes when calls are refused, now or next. A stream ends then, since it may have no end of its own. */
+    synchronized Mono<Void> refusing() {
+        return refusing.asMono();
+    }
+
+    /** Whether calls are taken: now, then at each change. Signals under this object's monitor. */
+    Flux<Boolean> taking() {
+        return taking.asFlux();
+    }
+
+    /** Completes when calls are refused for good. */
     Mono<Void> closing() {
         return closing.asMono();
     }
@@ -87,21 +115,43 @@ final class LeaderCalls {
         overdue.tryEmitEmpty();
     }
 
-    /** Completes once no more calls are taken and the last call has ended. */
-    Mono<Void> ended() {
+    /** Completes at the next moment at which no call runs. */
+    Mono<Void> idle() {
+        return Mono.defer(this::nextIdle);
+    }
+
+    private synchronized Mono<Void> nextIdle() {
+        if (running == 0) {
+            return Mono.empty();
+        }
+        if (idle == null) {
+            idle = Sinks.empty();
+        }
         return idle.asMono();
+    }
+
+    /** Takes no calls until {@link #resume}. */
+    void refuse() {
+        Sinks.Empty<Void> streams;
+        synchronized (this) {
+            if (refusals++ == 0) {
+                taking.tryEmitNext(false);
+            }
+            streams = refusing;
+        }
+        streams.tryEmitEmpty();
+    }
+
+    synchronized void resume() {
+        if (--refusals == 0) {
+            refusing = Sinks.empty();
+            taking.tryEmitNext(true);
+        }
     }
 
     /** Takes no more calls. */
     void close() {
-        boolean isIdle;
-        synchronized (this) {
-            closed = true;
-            isIdle = running == 0;
-        }
+        refuse();
         closing.tryEmitEmpty();
-        if (isIdle) {
-            idle.tryEmitEmpty();
-        }
     }
 }

@@ -2,21 +2,27 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
 /** The leaderships that {@link LeaderOnly} methods need, and the calls that run under each. This instance stands for those with a name. */
 public final class LeaderGuards {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderGuards.class);
+
     private final LeadershipNames names;
     private final Supplier<@Nullable NamedLeaderships> library;
     private final Guard group;
     private final Map<String, Guard> named = new ConcurrentHashMap<>();
+    private volatile CallListener listener = (method, runs) -> {};
     private State state = State.WAITING;
 
     private enum State {
@@ -30,7 +36,7 @@ public final class LeaderGuards {
 
         /** Work that has lost its leadership holds nobody up. */
         Mono<Void> callsEnded() {
-            return leadership.isHeld() ? calls.ended() : Mono.empty();
+            return leadership.isHeld() ? calls.idle() : Mono.empty();
         }
     }
 
@@ -62,8 +68,8 @@ public final class LeaderGuards {
         NamedLeaderships all = library.get(); // before the lock, since it may make beans
         if (all == null) {
             throw new IllegalStateException(
-                    "leaderships with a name need the library reactor-raft-coordination, which is"
-                            + " not on the class path. Add it to the dependencies of the application");
+                    "leaderships with a name need the library reactor-raft-coordination as a part of the group. Set"
+                            + " reactor-raft.jobs.memory=true, or add the library to the dependencies of the application");
         }
         NamedLeaderships.Candidate candidate = all.candidate(name);
         return addOnce(name, new Guard(candidate, group.calls.besides(), candidate));
@@ -117,6 +123,47 @@ public final class LeaderGuards {
     /** After {@link #close}: completes once the calls under all leaderships have ended. */
     public Mono<Void> callsEnded() {
         return Mono.when(all().stream().map(Guard::callsEnded).toList());
+    }
+
+    /**
+     * For a planned handover of the group's leadership. Takes no calls under that leadership until {@code over} has ended.
+     *
+     * @return completes once the running calls have ended, or after the limit
+     */
+    public Mono<Void> drainGroupCalls(Mono<Void> over, Duration limit) {
+        return Mono.defer(() -> {
+            group.calls.refuse();
+            over.onErrorComplete().doFinally(signal -> group.calls.resume()).subscribe();
+            return group.callsEnded().timeout(limit, Mono.fromRunnable(() -> warnOfACall("The handover", limit)));
+        });
+    }
+
+    /**
+     * For a membership that has ended, with all its leaderships. The next group knows nothing of the calls that still run here.
+     *
+     * @return completes once publishers are cancelled and other methods have returned, or after the limit
+     */
+    public Mono<Void> awaitLostCalls(Duration limit) {
+        return Mono.defer(() -> Mono.when(
+                        all().stream().map(guard -> guard.calls.idle()).toList()))
+                .timeout(limit, Mono.fromRunnable(() -> warnOfACall("The search for a group", limit)));
+    }
+
+    private static void warnOfACall(String waiting, Duration limit) {
+        LOG.warn(
+                "A @LeaderOnly method still runs after {} (reactor-raft.leader-only.stop-timeout). {} goes on, so another instance"
+                        + " may run the method, too",
+                limit,
+                waiting);
+    }
+
+    /** Replaces the listener. */
+    public void listen(CallListener calls) {
+        listener = calls;
+    }
+
+    CallListener listener() {
+        return listener;
     }
 
     /** Whether this thread runs a call. */

@@ -2,10 +2,12 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.internal.jobs.LeaderGuards.Guard;
+import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -31,16 +33,20 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         String name = methods.nameFor(call);
-        Class<?> result = LeaderOnlyMethods.resultOf(call);
+        Method method = LeaderOnlyMethods.methodOf(call);
+        Class<?> result = LeaderOnlyMethods.resultOf(method);
         ReactiveAdapter adapter = LeaderOnlyMethods.adapter(result);
         if (adapter != null) {
             // The method is called at each subscription, since its publisher may be subscribed to again and again.
-            return whileLeading(
-                    name, adapter, () -> adapter.toPublisher(proceed(((ProxyMethodInvocation) call).invocableClone())));
+            Callable<Publisher<?>> work =
+                    () -> adapter.toPublisher(proceed(((ProxyMethodInvocation) call).invocableClone()));
+            return whileLeading(name, adapter, work, runs -> guards.listener().called(method, runs));
         }
         Guard guard = guards.of(name);
         LeaderCalls calls = guard.calls();
-        if (!guard.leadership().isHeld() || !calls.begin(Context.empty())) {
+        boolean runs = guard.leadership().isHeld() && calls.begin(Context.empty());
+        guards.listener().called(method, runs);
+        if (!runs) {
             return nothing(result);
         }
         Object value = null;
@@ -56,7 +62,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         // The method may say Object, for instance, and return a publisher.
         ReactiveAdapter hidden = value instanceof Publisher<?> ? LeaderOnlyMethods.adapter(value.getClass()) : null;
         Object publisher = value;
-        return hidden == null ? value : whileLeading(name, hidden, () -> hidden.toPublisher(publisher));
+        return hidden == null ? value : whileLeading(name, hidden, () -> hidden.toPublisher(publisher), again -> {});
     }
 
     /** As the callers of the method expect it: an Error or a checked exception of its own stays what it is. */
@@ -80,24 +86,29 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
 
     /** The guard is asked for at each subscription: Spring calls scheduled methods with publishers when it makes their beans. */
-    private Object whileLeading(String name, ReactiveAdapter adapter, Callable<Publisher<?>> work) {
-        return adapter.fromPublisher(
-                adapter.isMultiValue()
-                        ? Flux.deferContextual(context -> whileLeading(guards.of(name), work, context, true))
-                        : Mono.deferContextual(context -> whileLeading(guards.of(name), work, context, false)
-                                .singleOrEmpty()));
+    private Object whileLeading(
+            String name, ReactiveAdapter adapter, Callable<Publisher<?>> work, Consumer<Boolean> counted) {
+        Flux<Object> guarded = Flux.deferContextual(
+                context -> whileLeading(guards.of(name), work, context, adapter.isMultiValue(), counted));
+        return adapter.fromPublisher(adapter.isMultiValue() ? guarded : guarded.singleOrEmpty());
     }
 
     private static Flux<Object> whileLeading(
-            Guard guard, Callable<Publisher<?>> work, ContextView context, boolean mayBeEndless) {
+            Guard guard,
+            Callable<Publisher<?>> work,
+            ContextView context,
+            boolean mayBeEndless,
+            Consumer<Boolean> counted) {
         LeaderCalls calls = guard.calls();
         UnaryOperator<Flux<Object>> untilLoss = guard.leadership().untilLoss();
         boolean isPart = calls.isInside(context);
         if (untilLoss == null || !calls.begin(context)) {
+            counted.accept(false);
             return Flux.empty();
         }
+        counted.accept(true);
         Flux<Object> guarded = untilLoss.apply(Flux.from(publisher(calls, work)));
-        Mono<Void> shutdown = mayBeEndless && !isPart ? calls.closing() : calls.overdue();
+        Mono<Void> shutdown = mayBeEndless && !isPart ? calls.refusing() : calls.overdue();
         return guarded.takeUntilOther(OwnThreads.after(shutdown))
                 .doFinally(signal -> calls.end())
                 .contextWrite(inner -> inner.put(LeaderCalls.class, true));

@@ -18,8 +18,10 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -30,6 +32,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Finds the methods that {@link LeaderOnly} marks. One that a proxy cannot guard would run on every instance, or never, and nobody would
@@ -37,6 +40,8 @@ import reactor.core.publisher.Flux;
  */
 final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyMethods.class);
+    private static final String COROUTINES_BRIDGE = "kotlinx.coroutines.reactor.MonoKt";
+    private static final String FLOW = "kotlinx.coroutines.flow.Flow";
 
     private final Map<Class<?>, Boolean> known = new ConcurrentHashMap<>();
     private final Map<MethodClassKey, String> names = new ConcurrentHashMap<>();
@@ -158,11 +163,12 @@ final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
         ReactiveAdapter adapter = adapter(result);
         boolean isFitting =
                 adapter == null || (adapter.supportsEmpty() && result.isInstance(adapter.fromPublisher(Flux.empty())));
-        boolean isSuspending = method.getParameterCount() > 0
-                && method.getParameterTypes()[method.getParameterCount() - 1]
-                        .getName()
-                        .equals("kotlin.coroutines.Continuation");
-        if (!isFitting || isSuspending) {
+        if (isSuspending(method)
+                && !ClassUtils.isPresent(COROUTINES_BRIDGE, LeaderOnlyMethods.class.getClassLoader())) {
+            throw new IllegalStateException("@LeaderOnly on the suspending function " + method
+                    + " needs the library kotlinx-coroutines-reactor: add it to the dependencies of the application");
+        }
+        if (!isFitting) {
             throw new IllegalStateException("@LeaderOnly cannot end the work of " + method
                     + " with leadership, or make an empty result of its type: return a Mono or a Flux");
         }
@@ -178,11 +184,22 @@ final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                 || (name.equals("destroy") && DisposableBean.class.isAssignableFrom(type));
     }
 
-    /** The type that the class itself gives. A call by way of an interface with type parameters shows a wider one. */
-    static Class<?> resultOf(MethodInvocation call) {
+    /** The method of the class itself. A call by way of an interface with type parameters shows wider types. */
+    static Method methodOf(MethodInvocation call) {
         Object target = call.getThis();
-        Method method = call.getMethod();
-        return (target == null ? method : AopUtils.getMostSpecificMethod(method, target.getClass())).getReturnType();
+        return target == null ? call.getMethod() : AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass());
+    }
+
+    /** The type that an interceptor gets and gives. Spring's proxies turn a suspending function into a publisher, and back. */
+    static Class<?> resultOf(Method method) {
+        if (!isSuspending(method)) {
+            return method.getReturnType();
+        }
+        return new MethodParameter(method, -1).getParameterType().getName().equals(FLOW) ? Flux.class : Mono.class;
+    }
+
+    static boolean isSuspending(Method method) {
+        return KotlinDetector.isSuspendingFunction(method);
     }
 
     /** For publishers of all libraries that Spring knows. Null: results of this type are there when the method returns. */

@@ -37,7 +37,7 @@ class JobLeadershipTest {
     /** The thread that loses a leadership has others to cancel, and keeps the session alive. */
     @Test
     void workIsCancelledAtOnceAndItsCallerIsToldOnAnotherThread() {
-        JobLeadership leadership = new JobLeadership("feed", new Led(), "n1", leads -> {});
+        JobLeadership leadership = new JobLeadership("feed", new Led(), () -> "n1", leads -> {});
         assertThat(leadership.isHeld()).isFalse();
         leadership.stand();
         assertThat(leadership.isHeld()).isTrue();
