@@ -49,6 +49,9 @@ public record Roster(
     /** Disks that are remembered; the oldest are forgotten, except the first, by which the group is known. */
     public static final int MAX_DATA_IDS = 10_000;
 
+    /** Removed members that a self-managing group remembers, or all that the latest change removed. No id returns to such a group. */
+    public static final int MAX_RECENTLY_REMOVED = 16;
+
     public static final Roster EMPTY =
             new Roster(ConfState.getDefaultInstance(), Map.of(), Map.of(), Set.of(), null, Beginnings.NONE);
 
@@ -189,7 +192,23 @@ public record Roster(
             }
         });
         Beginnings now = new Beginnings(anew ? told.getGeneration() : beginnings.generation(), latest(left));
-        return new Roster(next, stay, latest(gone), used(news), anew ? null : target, now);
+        Roster after = new Roster(next, stay, latest(gone), used(news), anew ? null : target, now);
+        return told.getForgets()
+                ? after.remembering(Math.max(MAX_RECENTLY_REMOVED, known.size() - stay.size()))
+                : after;
+    }
+
+    /** With so many of the removed members, and without the disks of the others. The first disk stays. */
+    private Roster remembering(int count) {
+        Map<String, Member> recent = byId(removed.values().stream()
+                .skip(Math.max(0, removed.size() - count))
+                .toList());
+        Set<ByteString> needed = new HashSet<>(Set.of(founding()));
+        members.values().forEach(member -> needed.add(member.getDataId()));
+        recent.values().forEach(member -> needed.add(member.getDataId()));
+        Set<ByteString> disks = new LinkedHashSet<>(dataIds);
+        disks.retainAll(needed);
+        return new Roster(confState, members, recent, disks, target, beginnings);
     }
 
     private static Map<String, Member> latest(Map<String, Member> gone) {

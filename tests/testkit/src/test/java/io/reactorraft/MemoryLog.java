@@ -189,7 +189,7 @@ public final class MemoryLog implements LogStore, LogView {
     }
 
     /** As one process sees it: once that is dead nothing of it reaches the disk any more, nor does it hear of it. */
-    LogStore until(BooleanSupplier dead) {
+    public LogStore until(BooleanSupplier dead) {
         return (LogStore) Proxy.newProxyInstance(
                 LogStore.class.getClassLoader(), new Class<?>[] {LogStore.class}, (self, method, arguments) -> {
                     if (dead.getAsBoolean() && method.getReturnType() == Mono.class) {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -58,6 +59,7 @@ public final class MemoryNetwork {
     private final Map<String, Consumer<ByteBuffer>> losing = new HashMap<>();
     private final Map<String, Transport.Refusal> refusing = new HashMap<>();
     private final Map<String, Long> namings = new HashMap<>();
+    private final Map<String, Set<String>> named = new HashMap<>();
     public final List<String> closed = new ArrayList<>();
     private Predicate<Message> lost = message -> false;
     private long maxMessageBytes = Long.MAX_VALUE;
@@ -140,6 +142,11 @@ public final class MemoryNetwork {
     /** How often the node has said who its peers are. */
     public long namings(String id) {
         return namings.getOrDefault(id, 0L);
+    }
+
+    /** The peers that the node named last. */
+    public Set<String> named(String id) {
+        return named.getOrDefault(id, Set.of());
     }
 
     /** Requests to the node break off before they are answered; each is shown. */
@@ -359,6 +366,7 @@ public final class MemoryNetwork {
                 throw new AssertionError(id + " names its peers before its group has joined");
             }
             namings.merge(id, 1L, Long::sum);
+            named.put(id, peers.stream().map(Member::getId).collect(Collectors.toSet()));
             afterHop(() -> transport.peers(groupId, peers));
         }
 

@@ -31,7 +31,7 @@ public final class MemorySnapshots implements SnapshotStore {
     }
 
     /** A node saves the state before its first command, which is no snapshot that counts. */
-    MemorySnapshots ofNode() {
+    public MemorySnapshots ofNode() {
         savesFirstState = true;
         return this;
     }

@@ -32,6 +32,11 @@ public final class Advice {
         return procedures.replace(id);
     }
 
+    /** How to stop waiting for a listed address at which no member runs. */
+    public static String bootstrapWithout(String address) {
+        return procedures.bootstrapWithout(address);
+    }
+
     /** How to have a survivor go on alone. */
     public static String forceNewCluster(String id, long lastIndex) {
         return procedures.forceNewCluster(id, lastIndex);

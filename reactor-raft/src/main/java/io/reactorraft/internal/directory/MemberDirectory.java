@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,14 @@ public final class MemberDirectory {
             }
         }
         roster = now;
+    }
+
+    /** Forgets what others than the members have told. For a self-managing group, whose log has each member's tags and disk. Loop only. */
+    void forgetStrangers() {
+        Predicate<String> isStranger =
+                id -> !id.equals(selfId) && !roster.members().containsKey(id);
+        tags.keySet().removeIf(isStranger);
+        dataIds.keySet().removeIf(isStranger);
     }
 
     /** The members as the loop knows them. Any thread. */

@@ -3,6 +3,7 @@ package io.reactorraft.internal.directory;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Member;
+import io.reactorraft.proto.Standing;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.Transport.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,22 @@ public final class PeerVerdict {
                                 + Advice.add(gone == null || peer.getAddressesCount() > 0 ? peer : gone)
                                 + "), and start it with an empty one")
                 : null;
+    }
+
+    /**
+     * Whether a self-managing group has removed this peer. Such a group soon forgets whom it has removed. But the peer says that it is a
+     * member, so a log that goes at least as far and lacks the peer has removed it.
+     *
+     * @param shown what the peer says of the group
+     * @param appliedIndex at least so far goes the log of {@code roster}
+     */
+    public static boolean wasRemoved(Roster roster, long appliedIndex, Member peer, Standing shown) {
+        String id = peer.getId();
+        boolean wasMember = shown.getFounding().equals(roster.founding())
+                && shown.getMembersList().contains(id);
+        return !roster.members().containsKey(id)
+                && shown.getHeldIndex() <= appliedIndex
+                && (wasMember || roster.removed().containsKey(id));
     }
 
     /** Whether it is a member, by the very disk that the log names, or the first that it shows. */

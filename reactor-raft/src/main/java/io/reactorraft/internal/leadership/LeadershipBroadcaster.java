@@ -64,10 +64,26 @@ public final class LeadershipBroadcaster {
 
     /** Cancels leader-only work for good. {@code cancelled} runs once every cancel has returned. */
     public void endLeaderWork(Runnable cancelled) {
-        Leadership last = latest;
-        signals.post(() -> leaderWork.tryEmitNext(new Leadership(last.groupId(), last.term(), Role.FOLLOWER, null)));
+        cancelLeaderWork();
         signals.post(leaderWork::tryEmitComplete);
         signals.post(cancelled);
+    }
+
+    /** Cancels leader-only work until the next change, or {@link #resumeLeaderWork}. {@code cancelled} is as in {@link #endLeaderWork}. */
+    void pauseLeaderWork(Runnable cancelled) {
+        cancelLeaderWork();
+        signals.post(cancelled);
+    }
+
+    /** Begins leader-only work again, if this node still leads. Loop only. */
+    void resumeLeaderWork() {
+        Leadership now = latest;
+        signals.post(() -> leaderWork.tryEmitNext(now));
+    }
+
+    private void cancelLeaderWork() {
+        Leadership last = latest;
+        signals.post(() -> leaderWork.tryEmitNext(new Leadership(last.groupId(), last.term(), Role.FOLLOWER, null)));
     }
 
     /** Shows a last change, to no leader, and completes all subscribers. */

@@ -44,6 +44,7 @@ public final class LeadershipHandover {
     private final NodeContext node;
     private final MemberDirectory members;
     private final NodeFitness health;
+    private final HandoverDrains drains;
     private final List<String> heirs = new ArrayList<>(); // to whom leadership was handed, the latest last
     private List<Alarm> warnedOf = List.of();
     private @Nullable Long handedOverNanos;
@@ -55,6 +56,12 @@ public final class LeadershipHandover {
         this.node = node;
         this.members = members;
         this.health = health;
+        this.drains = new HandoverDrains(node);
+    }
+
+    /** What a planned handover waits for in a self-managing group. Any thread. */
+    public HandoverDrains drains() {
+        return drains;
     }
 
     /** Once a tick: an unfit leader hands over, or falls silent if nobody can take over. */
@@ -156,6 +163,16 @@ public final class LeadershipHandover {
 
     /** Hands leadership to this voter. Answers why that cannot be, or null if it has begun. */
     public @Nullable RaftException to(RawNode core, String id) {
+        RaftException objection = objectionTo(core, id);
+        if (objection == null) {
+            core.transferLeadership(id);
+        }
+        return objection;
+    }
+
+    /** Why leadership cannot be handed to this member; null: it can. */
+    @Nullable
+    RaftException objectionTo(RawNode core, String id) {
         if (core.role() != RaftRole.LEADER) {
             return new RaftException.NotLeader(node.settings().id() + " does not lead", members.find(core.leaderId()));
         }
@@ -166,9 +183,9 @@ public final class LeadershipHandover {
                     "there is no member '" + id + "'; members: " + String.join(", ", new TreeSet<>(known.keySet())));
         }
         if (heir.learner()) {
-            return new RaftException.Rejected("'" + id + "' is a learner and cannot lead: promote it first");
+            String advice = node.settings().isSelfManaged() ? "name a voter" : "promote it first";
+            return new RaftException.Rejected("'" + id + "' is a learner and cannot lead: " + advice);
         }
-        core.transferLeadership(id);
         return null;
     }
 

@@ -4,12 +4,17 @@ import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
+import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.proposal.PeerCalls;
 import io.reactorraft.proto.ForwardRequest;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.publisher.SynchronousSink;
 
 /**
@@ -21,6 +26,7 @@ public final class TransferRequests {
     private final MemberDirectory members;
     private final LeadershipBroadcaster leadership;
     private final LeadershipHandover handover;
+    private final AtomicBoolean isDraining = new AtomicBoolean();
 
     public TransferRequests(
             NodeContext node, MemberDirectory members, LeadershipBroadcaster leadership, LeadershipHandover handover) {
@@ -45,8 +51,49 @@ public final class TransferRequests {
 
     /** Begins it if this node leads. An error says why not. */
     public Mono<Void> begin(String toId) {
+        Mono<Void> begun = onLoop(core -> handover.to(core, toId));
+        boolean drains =
+                node.settings().isSelfManaged() && !toId.equals(node.settings().id());
+        return drains
+                ? onLoop(core -> handover.objectionTo(core, toId)).then(Mono.defer(() -> afterLeaderWork(begun)))
+                : begun;
+    }
+
+    /** Lets leader work end first, and begin again if the transfer fails. Goes on even if the caller waits no longer. */
+    private Mono<Void> afterLeaderWork(Mono<Void> transfer) {
+        if (!isDraining.compareAndSet(false, true)) {
+            return Mono.error(new RaftException.Overloaded(
+                    "another transfer of leadership is under way", node.config().electionTimeout()));
+        }
+        Sinks.Empty<Void> over = Sinks.empty();
+        Mono<Void> begun = handover.drains()
+                .run(over.asMono())
+                .then(Mono.<Void>create(sink -> leadership.pauseLeaderWork(sink::success)))
+                .then(transfer)
+                .cache();
+        begun.thenMany(leadership.flux())
+                .takeUntil(seen -> !seen.leading())
+                .takeUntilOther(begun.then(Mono.delay(patience(), node.threads().timers())))
+                .onErrorComplete() // the caller hears of it
+                .subscribe(
+                        seen -> {},
+                        impossible -> {},
+                        () -> node.loop().post(core -> {
+                            leadership.resumeLeaderWork();
+                            node.signals().post(over::tryEmitEmpty);
+                            node.signals().post(() -> isDraining.set(false));
+                        }));
+        return begun;
+    }
+
+    /** The core gives a transfer up after an election timeout, and an election takes up to another one. */
+    private Duration patience() {
+        return node.config().electionTimeout().multipliedBy(2);
+    }
+
+    private Mono<Void> onLoop(Function<RawNode, @Nullable RaftException> step) {
         return node.loop().ask((core, sink) -> {
-            RaftException refused = handover.to(core, toId);
+            RaftException refused = step.apply(core);
             if (refused == null) {
                 sink.success();
             } else {
@@ -56,7 +103,9 @@ public final class TransferRequests {
     }
 
     private Mono<Leadership> watch(String toId, Mono<Void> begun) {
-        Duration patience = node.config().electionTimeout().multipliedBy(2);
+        Duration patience = node.settings().isSelfManaged()
+                ? patience().plus(node.config().requestTimeout()) // leader work ends first
+                : patience();
         return Mono.defer(() -> {
             long since = leadership.latest().term();
             Mono<Leadership> seen = leadership

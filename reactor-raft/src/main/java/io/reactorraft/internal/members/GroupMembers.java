@@ -1,6 +1,7 @@
 package io.reactorraft.internal.members;
 
 import io.reactorraft.Membership;
+import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
@@ -17,6 +18,9 @@ import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberRequest;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
@@ -24,15 +28,23 @@ import reactor.util.retry.Retry;
 
 /** A node's part in who belongs to its group: it asks to be let in, and changes the members where it leads. */
 public final class GroupMembers {
+
+    /** A member with this tag lets only nodes join that have it, too. The tag's value tells the others why. */
+    private static final String EXCLUSIVE = "exclusive";
+
     private final NodeContext node;
     private final NodeSettings settings;
     private final MemberDirectory directory;
     private final Departure departure;
     private final MembershipClient client;
-    private final MembershipChanges changes;
+    private final PeerWatch peers;
+    private final LeadershipHandover handover;
+    private final MemberChanges changes;
+    private final PlannedStop plannedStop;
     private final OwnAddress ownAddress;
     private final Disposable.Swap joining = Disposables.swap();
     private volatile boolean isToJoin;
+    private volatile boolean isAbandoned;
     private boolean asks;
 
     public GroupMembers(
@@ -47,12 +59,17 @@ public final class GroupMembers {
         this.directory = directory;
         this.departure = peerWatch.departure();
         this.client = new MembershipClient(node, directory, broadcaster, peerWatch, this::changeMembers);
-        this.changes = new MembershipChanges(
-                settings,
-                proposals::proposeOwn,
-                directory,
-                handover,
-                node.threads().wallClock());
+        this.peers = peerWatch;
+        this.handover = handover;
+        this.plannedStop = new PlannedStop(node, directory, broadcaster, peerWatch, handover.drains(), client);
+        this.changes = settings.isSelfManaged()
+                ? new SeatDealer(settings, directory, peerWatch, plannedStop)
+                : new MembershipChanges(
+                        settings,
+                        proposals::proposeOwn,
+                        directory,
+                        handover,
+                        node.threads().wallClock());
         this.ownAddress = new OwnAddress(node, directory, client);
     }
 
@@ -61,11 +78,53 @@ public final class GroupMembers {
         return client;
     }
 
+    /** These addresses are listed now, spelled as those of members. Until the first list, no member counts as unlisted. Any thread. */
+    public void listed(Set<String> addresses) {
+        peers.goneMembers().listed(addresses);
+    }
+
+    /** The instance at this address has this id. Any thread. */
+    public void answeredAt(String address, String id) {
+        peers.goneMembers().answeredAt(address, id);
+    }
+
+    /** Whether this self-managing group has had no leader for a while, and gone voters leave no majority. Any thread. */
+    public boolean hasLostItsMajority() {
+        return peers.hasLostItsMajority();
+    }
+
+    /** See {@code RaftNode.beforeHandover}. Any thread. */
+    public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
+        return handover.drains().add(drain);
+    }
+
+    /** See {@code RaftNode.prepareToStop}. Never fails. Any thread. */
+    public Mono<Void> giveUpVote() {
+        return settings.isSelfManaged() ? plannedStop.giveUpVote() : Mono.empty();
+    }
+
+    /** This node gives its group up. When it stops, it does not ask to be removed. Any thread. */
+    public void abandon() {
+        isAbandoned = true;
+    }
+
+    /** How this node leaves its group when it stops; null: it stays a member. Any thread. */
+    public @Nullable PlannedStop plannedStop() {
+        return settings.isSelfManaged() && !isAbandoned ? plannedStop : null;
+    }
+
     /** Changes the members if this node leads. A request to join that came from the newcomer itself is passed on to the leader. */
     public Mono<Void> changeMembers(MemberRequest request, long limitNanos) {
         boolean joins = request.getKind() == MemberRequest.Kind.JOIN;
         if (joins && isToJoin) {
             return Mono.error(new IllegalStateException("'" + settings.id() + "' belongs to no group itself"));
+        }
+        String onlyForItsKind = settings.self().tags().get(EXCLUSIVE);
+        if (joins
+                && onlyForItsKind != null
+                && request.getKnowsExclusive()
+                && !request.getMembers(0).containsTags(EXCLUSIVE)) {
+            return Mono.error(RaftException.Rejected.membership(MembershipRefusal.REFUSED, onlyForItsKind));
         }
         if (joins && !request.getRelayed()) {
             return client.passOn(request.toBuilder().setRelayed(true).build(), limitNanos)
@@ -88,7 +147,7 @@ public final class GroupMembers {
 
     /** Whether somebody waits for this leader to change the members. Loop only. */
     public boolean awaitsTick() {
-        return changes.isBusy();
+        return changes.isBusy() || plannedStop.isBusy();
     }
 
     /** At every tick. Loop only. */
@@ -100,10 +159,12 @@ public final class GroupMembers {
             askOrWait(!asks);
         }
         ownAddress.tick(core);
+        plannedStop.tick(core);
     }
 
     /** The loop begins. A node without a group asks to be let in, as soon as peers can reach it. Loop only. */
     public void begin(boolean toJoin) {
+        plannedStop.begin();
         if (toJoin) {
             isToJoin = true;
             asks = true;
@@ -156,6 +217,7 @@ public final class GroupMembers {
     public void end() {
         joining.dispose();
         ownAddress.end();
+        plannedStop.end();
         changes.leadershipLost();
     }
 }

@@ -62,6 +62,7 @@ final class Joining {
         this.timers = node.threads().timers();
         this.request = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.JOIN)
+                .setKnowsExclusive(true)
                 .addMembers(MemberProtos.toProto(settings.self()).toBuilder().setDataId(dataId))
                 .build();
     }

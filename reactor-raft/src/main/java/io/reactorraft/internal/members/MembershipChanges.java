@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.MonoSink;
 
 /**
- * Takes requests to change the members, where this node leads, and has the group carry them out.
+ * Takes requests to change fixed members, where this node leads, and has the group carry them out.
  *
  * <pre>
  *   request ─▶ {@link TargetMembers} ─▶ an entry: the target ─▶ {@link MembershipPlan}, at every tick ─▶ changes, one at a time
@@ -50,7 +50,7 @@ import reactor.core.publisher.MonoSink;
  *
  * <p><b>Threads.</b> Loop only.
  */
-final class MembershipChanges {
+final class MembershipChanges implements MemberChanges {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);
 
     /** Requests that wait; more are told to come back. */
@@ -113,8 +113,8 @@ final class MembershipChanges {
         this.clock = clock;
     }
 
-    /** Takes a request if this node leads. */
-    void request(RawNode core, MemberRequest request, long deadlineNanos, MonoSink<Void> answer) {
+    @Override
+    public void request(RawNode core, MemberRequest request, long deadlineNanos, MonoSink<Void> answer) {
         if (core.role() != RaftRole.LEADER) {
             answer.error(
                     new RaftException.NotLeader(settings.id() + " does not lead", directory.find(core.leaderId())));
@@ -127,13 +127,13 @@ final class MembershipChanges {
         }
     }
 
-    /** Whether somebody waits for an answer. */
-    boolean isBusy() {
+    @Override
+    public boolean isBusy() {
         return !queue.isEmpty() || !underWay.isEmpty();
     }
 
-    /** Takes the next step. At every tick of this node's leadership. */
-    void advance(RawNode core, long nowNanos) {
+    @Override
+    public void advance(RawNode core, long nowNanos) {
         Roster roster = directory.roster();
         noteWhoIsHeard(core, nowNanos);
         answerCallers(core, roster, nowNanos);
@@ -162,8 +162,8 @@ final class MembershipChanges {
                 || roster.members().keySet().stream().noneMatch(this::isAway);
     }
 
-    /** Leadership is over. The next leader may still do what was asked for. */
-    void leadershipLost() {
+    @Override
+    public void leadershipLost() {
         triedHeirs.clear();
         ledSinceNanos = null;
         queue.forEach(each ->

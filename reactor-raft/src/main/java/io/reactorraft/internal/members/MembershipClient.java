@@ -165,6 +165,9 @@ final class MembershipClient implements Membership {
     }
 
     private Mono<List<Member>> ask(MemberRequest.Builder draft) {
+        if (settings.isSelfManaged()) {
+            return Mono.error(SeatRequests::byHand);
+        }
         MemberRequest request = draft.build();
         return node.lifecycle().whileRunning(() -> untilAnswered(request)).publishOn(node.signals());
     }
@@ -272,12 +275,17 @@ final class MembershipClient implements Membership {
         }
         io.reactorraft.proto.Member asking = request.getMembers(0);
         boolean isLeader = asking.getId().equals(settings.id()); // its followers reach it
-        if (isLeader || isKnownAsItIs(asking)) {
+        if (isLeader || isKnownAsItIs(asking) || takesOverAnAddress(asking)) {
             return Mono.empty();
         }
         return PeerCalls.ping(node, asking.getAddresses(0))
                 .onErrorMap(error -> notReached(asking, error))
                 .flatMap(reply -> checkWhoAnswers(reply, asking));
+    }
+
+    /** The transport would take the call for one to the former owner of the address. */
+    private boolean takesOverAnAddress(io.reactorraft.proto.Member asking) {
+        return settings.isSelfManaged() && SeatRequests.ownerOfAddress(directory.roster(), asking) != null;
     }
 
     /** A first member that missed the first entry asks for what it has. */

@@ -4,6 +4,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.Role;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.members.PlannedStop;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -16,15 +17,21 @@ import reactor.core.publisher.Sinks;
  * How a node ends, in this order, each step with a share of the grace: refuse new requests, cancel leader-only work, hand leadership
  * over, wait for proposals that are under way, stop the loop and tell everyone who waits, close the port, the snapshots and the log.
  *
+ * <p>A member of a self-managing group also gives its vote away, and has itself removed ({@link PlannedStop}).
+ *
  * <p>A step that hangs is left behind. Nothing here waits on the loop, the apply thread or the signal worker: any of them may be what
  * hangs.
  */
 final class NodeStop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStop.class);
 
+    /** Shares of the grace before the loop stops. If leaving a self-managing group takes more, the later steps get half their time. */
+    private static final int SHARES_TO_LEAVE = 3;
+
     private final NodeContext node;
     private final NodeComponents<?, ?> parts;
     private final NodeStart<?, ?> start;
+    private volatile boolean isShortOfTime;
 
     /** Has the node's life cycle start it and end it. */
     static <C, R> void connect(NodeComponents<C, R> parts) {
@@ -46,6 +53,7 @@ final class NodeStop {
         parts.reads().refuse(why);
         Mono<Void> leave = node.lifecycle().hasFailed() ? Mono.empty() : leave();
         return run(leave, Mono.defer(this::endParts).subscribeOn(node.threads().loop()))
+                .then(node.settings().isSelfManaged() ? Mono.fromRunnable(parts.status()::forgetPeers) : Mono.empty())
                 .then(Mono.fromRunnable(parts.applier().machines()::end));
     }
 
@@ -66,11 +74,28 @@ final class NodeStop {
             parts.leadership().endLeaderWork(done::tryEmitEmpty);
             return done.asMono();
         });
+        PlannedStop planned = parts.members().plannedStop();
+        if (planned != null) {
+            return leaveGroup(within(1, cancelled), planned);
+        }
         Duration patience = shortest(node.config().electionTimeout(), share(1));
         return within(1, cancelled)
                 .then(Mono.fromRunnable(() -> node.loop().post(parts.handover()::toAnyVoter)))
                 .then(until(() -> !leadsOthers(), patience))
                 .then(until(parts.proposals()::drained, share(1)));
+    }
+
+    /** Proposals learn their outcome from this node's replica, so the removal comes last. */
+    private Mono<Void> leaveGroup(Mono<Void> cancelled, PlannedStop planned) {
+        Mono<Void> steps = cancelled
+                .then(Mono.fromRunnable(planned::leaveNow))
+                .then(until(parts.proposals()::drained, share(1)))
+                .then(Mono.defer(planned::stop));
+        return Mono.defer(() -> {
+            long inTimeUntil = node.nanoTime() + share(SHARES_TO_LEAVE).toNanos();
+            return within(PlannedStop.SHARES_OF_GRACE, steps)
+                    .doOnTerminate(() -> isShortOfTime = node.nanoTime() - inTimeUntil > 0);
+        });
     }
 
     /** A member that is alone has nobody to wait for. */
@@ -115,7 +140,10 @@ final class NodeStop {
     }
 
     Mono<Void> within(int shares, Mono<Void> step) {
-        return step.timeout(share(shares), node.threads().timers()).onErrorComplete();
+        return Mono.defer(() -> step.timeout(
+                        share(shares).dividedBy(isShortOfTime ? 2 : 1),
+                        node.threads().timers()))
+                .onErrorComplete();
     }
 
     private Duration share(int shares) {

@@ -20,6 +20,7 @@ import io.reactorraft.proto.Standing;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Transport.Refusal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,8 @@ public final class PeerWatch {
     private final Departure departure;
     private final TwoHistories histories;
     private final LostMajority lostMajority;
+    private final GoneMembers goneMembers;
+    private final MissingVoters missingVoters;
     private final PeerBroadcaster broadcaster;
     private List<Alarm> alarms = List.of();
     private boolean readsBack;
@@ -73,6 +76,8 @@ public final class PeerWatch {
         this.departure = new Departure(node, members, refusals, otherGroups);
         this.histories = new TwoHistories(settings, node.threads().nanoTime());
         this.lostMajority = new LostMajority(settings);
+        this.goneMembers = new GoneMembers(members);
+        this.missingVoters = new MissingVoters(settings, goneMembers);
         this.broadcaster = new PeerBroadcaster(node.signals());
     }
 
@@ -93,9 +98,25 @@ public final class PeerWatch {
     /** The peer sent a heartbeat, or answered one. A resting leader sends three in an election timeout. Any thread. */
     public void heard(String peerId, boolean answered) {
         disks.heard(peerId);
+        goneMembers.heard(peerId);
         if (answered) {
             status.heard(peerId);
         }
+    }
+
+    /** For how long the peer has answered no heartbeat; null: it never has. Any thread. */
+    public @Nullable Duration silence(String peerId) {
+        return status.silence(peerId);
+    }
+
+    /** Which members of a self-managing group will not come back. */
+    public GoneMembers goneMembers() {
+        return goneMembers;
+    }
+
+    /** Whether this self-managing group can never have a leader again. Any thread. */
+    public boolean hasLostItsMajority() {
+        return missingVoters.areGoneForGood();
     }
 
     /** The peer's process has ended, as far as the transport can tell. Any thread. */
@@ -111,6 +132,7 @@ public final class PeerWatch {
     /** Somebody's handshake succeeded. Any thread. */
     public void met(Member peer) {
         members.met(peer);
+        goneMembers.heard(peer.getId());
         SeenDisks.Finding found = disks.met(peer, shownBy(peer));
         node.loop().post(core -> {
             found(core, found);
@@ -144,6 +166,14 @@ public final class PeerWatch {
         Refusal another = otherGroups.objectionTo(peer, shown, members.roster());
         if (another != null) {
             return another;
+        }
+        if (settings.isSelfManaged()
+                && members.knowsItself()
+                && PeerVerdict.wasRemoved(members.roster(), now.appliedIndex(), peer, shown)) {
+            return new Refusal(
+                    Verdict.REMOVED,
+                    "the group has removed '" + peer.getId() + "', which had left or was silent",
+                    now.appliedIndex());
         }
         Refusal refusal = hasReadFurther(shown, now)
                 ? null
@@ -205,6 +235,9 @@ public final class PeerWatch {
         if (refusal.verdict() == Verdict.OTHER_GROUP) {
             otherGroups.refusedBy(peerId);
         }
+        if (refusal.verdict() == Verdict.NOT_ADDRESSEE || refusal.verdict() == Verdict.WRONG_CLUSTER) {
+            goneMembers.displaced(peerId);
+        }
         node.loop().post(core -> refusals.refused(peerId, refusal));
     }
 
@@ -223,6 +256,11 @@ public final class PeerWatch {
         return refusals.any();
     }
 
+    /** Whether a peer says that this node was removed. Loop only. */
+    public boolean isSaidToBeRemoved() {
+        return refusals.isRemovedForAny();
+    }
+
     /** Once a tick. */
     public void tick(RawNode core) {
         broadcaster.show(status.peers());
@@ -232,8 +270,12 @@ public final class PeerWatch {
         }
         if (!readsBack) {
             histories.found(core.takeOtherHistories());
+            if (settings.isSelfManaged()) {
+                missingVoters.tick(status.latest(), members.roster().confState(), node.nanoTime());
+            } else {
+                lostMajority.tick(status.latest(), node.nanoTime());
+            }
             raiseAlarms();
-            lostMajority.tick(status.latest(), node.nanoTime());
         }
         departure.tick(core, readsBack);
     }
@@ -244,6 +286,7 @@ public final class PeerWatch {
         outweighed.keySet().retainAll(members.roster().members().keySet());
         List<Alarm> now = new ArrayList<>(disks.alarms());
         now.addAll(histories.alarms());
+        now.addAll(missingVoters.alarms());
         Alarm another = otherGroups.alarm();
         if (another != null) {
             now.add(another);

@@ -96,6 +96,11 @@ public final class Refusals {
         return agree > voters.size() / 2;
     }
 
+    /** Whether any peer says that this node was removed. */
+    boolean isRemovedForAny() {
+        return refusals.values().stream().anyMatch(held -> held.refusal().verdict() == Verdict.REMOVED);
+    }
+
     /** Whether a peer refuses this node, and no leader has outweighed that yet. */
     boolean any() {
         return any;

@@ -5,18 +5,26 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.spi.Metric;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Where the node stands, as numbers. A gauge keeps its last value for ever, so what no longer holds is taken back. Loop only. */
 final class Gauges {
+
+    /** The meters of a former member are removed again at so many measurements: a late message to that member brings them back. */
+    private static final int FORGETTINGS = 30;
+
     private final NodeContext node;
     private final Applier<?, ?> applier;
     private Map<String, Long> lags = Map.of();
-    private Set<String> members = Set.of();
+    private volatile Set<String> members = Set.of();
+    private final Map<String, Integer> former = new ConcurrentHashMap<>(); // how often each is still to be forgotten
     private long waited;
     private long toldBefore;
 
@@ -46,10 +54,19 @@ final class Gauges {
 
     private void forgetAllBut(List<Peer> peers) {
         Set<String> now = peers.stream().map(peer -> peer.member().id()).collect(Collectors.toSet());
-        members.stream()
-                .filter(id -> !now.contains(id))
-                .forEach(id -> node.services().metrics().forget(node.groupId(), id));
+        int times = node.settings().isSelfManaged() ? FORGETTINGS : 1; // only there do ids change without end
+        members.stream().filter(id -> !now.contains(id)).forEach(id -> former.put(id, times));
         members = now;
+        former.keySet().forEach(id -> node.services().metrics().forget(node.groupId(), id));
+        former.replaceAll((id, left) -> left - 1);
+        former.values().removeIf(left -> left == 0);
+    }
+
+    /** Removes the meters of all peers. Any thread. */
+    void forget(Collection<String> present) {
+        Stream.of(present, members, former.keySet())
+                .flatMap(Collection::stream)
+                .forEach(id -> node.services().metrics().forget(node.groupId(), id));
     }
 
     /** Those that waited at the last measurement already: under load some always wait for a moment. */

@@ -254,6 +254,11 @@ public final class NodeStatus implements RunLoop.Turn {
         return then == null ? 0 : then.core.term();
     }
 
+    /** Removes the meters of all peers, once the port is closed. The next membership of this process has other peers. Any thread. */
+    public void forgetPeers() {
+        gauges.forget(members.roster().members().keySet());
+    }
+
     /** Nothing happens to the core any more: shows what it has come to. Loop only. */
     public void end() {
         LoopBeginning then = begun;

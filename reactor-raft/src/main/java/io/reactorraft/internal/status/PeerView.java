@@ -49,6 +49,7 @@ final class PeerView {
         Map<String, Status.PeerProgress> progress = core.progress();
         Map<String, PeerStatus> known = node.services().transport().status(node.groupId()).stream()
                 .collect(Collectors.toMap(PeerStatus::peerId, Function.identity(), (one, other) -> one));
+        heardNanos.keySet().retainAll(members.roster().members().keySet());
         return members.all().stream()
                 .map(member -> {
                     String id = member.id();

@@ -1,0 +1,120 @@
+package io.reactorraft.internal.members;
+
+import io.reactorraft.Member;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.Status.PeerProgress;
+import io.reactorraft.core.Status.ProgressState;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.members.Seats.Candidate;
+import io.reactorraft.internal.members.Seats.Health;
+import io.reactorraft.internal.peers.GoneMembers;
+import io.reactorraft.internal.peers.PeerWatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * How the members of a self-managing group are, as their leader sees them. Silence counts only while this leader was listening: not
+ * before its leadership, before the member came, or while this process stood still.
+ *
+ * <p><b>Threads.</b> Loop only.
+ */
+final class Attendance {
+
+    /** The tag that names a member's zone. */
+    static final String ZONE = "zone";
+
+    /** A voter that is silent for so long changes places with a learner; with slow elections, after {@link #SILENT_TIMEOUTS}. */
+    static final Duration SILENT = Duration.ofSeconds(5);
+
+    /** A learner that is silent for so long is removed, even if it is listed. */
+    static final Duration GIVEN_UP = Duration.ofMinutes(5);
+
+    private static final int QUIET_TIMEOUTS = 2;
+    private static final int SILENT_TIMEOUTS = 5;
+
+    private final String selfId;
+    private final MemberDirectory directory;
+    private final PeerWatch peers;
+    private final long timeoutNanos;
+    private final Map<String, Long> awaitedSinceNanos = new HashMap<>();
+    private long nowNanos;
+    private long listensSinceNanos;
+
+    Attendance(NodeSettings settings, MemberDirectory directory, PeerWatch peers) {
+        this.selfId = settings.id();
+        this.directory = directory;
+        this.peers = peers;
+        this.timeoutNanos = settings.config().electionTimeout().toNanos();
+    }
+
+    /** Looks at all members. At every tick of this node's leadership. */
+    List<Candidate> take(RawNode core, long now) {
+        if (awaitedSinceNanos.isEmpty() || now - nowNanos > QUIET_TIMEOUTS * timeoutNanos) {
+            awaitedSinceNanos.clear();
+            listensSinceNanos = now;
+        }
+        nowNanos = now;
+        Map<String, io.reactorraft.proto.Member> logged = directory.roster().members();
+        awaitedSinceNanos.keySet().retainAll(logged.keySet());
+        Map<String, PeerProgress> progress = core.progress();
+        List<Candidate> all = new ArrayList<>();
+        for (Member member : directory.all()) {
+            String id = member.id();
+            awaitedSinceNanos.putIfAbsent(id, now);
+            PeerProgress known = progress.get(id);
+            boolean keepsUp = known != null
+                    && known.state() == ProgressState.REPLICATE
+                    && known.match() + MembershipChanges.CAUGHT_UP_ENTRIES >= core.lastIndex();
+            all.add(new Candidate(
+                    id,
+                    member.tags().getOrDefault(ZONE, ""),
+                    !member.learner(),
+                    Objects.requireNonNull(logged.get(id)).getStage(),
+                    id.equals(selfId) ? Health.CAUGHT_UP : health(member, keepsUp)));
+        }
+        return all;
+    }
+
+    private Health health(Member member, boolean keepsUp) {
+        long quietNanos = QUIET_TIMEOUTS * timeoutNanos;
+        Duration unheard = peers.silence(member.id());
+        if (unheard != null && unheard.toNanos() <= quietNanos) {
+            return keepsUp ? Health.CAUGHT_UP : Health.BEHIND;
+        }
+        long silence = silenceNanos(member.id());
+        boolean isSilent = silence >= Math.max(SILENT.toNanos(), SILENT_TIMEOUTS * timeoutNanos);
+        GoneMembers gone = peers.goneMembers();
+        if ((isSilent && gone.isUnlisted(member.address()))
+                || (silence > quietNanos && gone.isDisplaced(member.id()))) {
+            return Health.GONE;
+        }
+        return isSilent ? Health.SILENT : Health.QUIET;
+    }
+
+    private long silenceNanos(String id) {
+        long awaited = nowNanos - awaitedSinceNanos.getOrDefault(id, nowNanos);
+        Duration unheard = peers.silence(id);
+        return unheard == null ? awaited : Math.min(awaited, unheard.toNanos());
+    }
+
+    /** Whether the group is to wait no longer for this member. */
+    boolean isGivenUp(Candidate member) {
+        return member.health() == Health.GONE
+                || (member.health() == Health.SILENT && silenceNanos(member.id()) >= GIVEN_UP.toNanos());
+    }
+
+    /** Whether the members have had time to answer. A new leader has heard from nobody at first. */
+    boolean isComplete(List<Candidate> members) {
+        return nowNanos - listensSinceNanos >= timeoutNanos / 2
+                || members.stream().allMatch(member -> member.health() == Health.CAUGHT_UP);
+    }
+
+    void leadershipLost() {
+        awaitedSinceNanos.clear();
+    }
+}

@@ -1,0 +1,56 @@
+package io.reactorraft.internal.members;
+
+import io.reactorraft.core.RawNode;
+import io.reactorraft.internal.context.NodeSettings;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands leadership over because this leader leaves its self-managing group.
+ *
+ * <p>The heir has often got its vote a moment ago, and does not campaign before it has applied that change. So the leader asks again
+ * at each tick. A transfer keeps everybody from writing. So an attempt lasts half an election timeout, and then writes have as long.
+ *
+ * <p><b>Threads.</b> Loop only.
+ */
+final class Succession {
+    private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+
+    private final NodeSettings settings;
+    private final long attemptNanos;
+    private @Nullable String heir; // of the attempt that is under way
+    private int attempts;
+    private long sinceNanos; // when the latest attempt began
+
+    Succession(NodeSettings settings) {
+        this.settings = settings;
+        this.attemptNanos = settings.config().electionTimeout().toNanos() / 2;
+    }
+
+    /**
+     * Begins or continues an attempt, and answers whether one is under way.
+     *
+     * @param heirs voters that could take over now; they have their turns
+     */
+    boolean tick(RawNode core, List<String> heirs, long nowNanos) {
+        if (heir != null) {
+            core.transferLeadership(settings.id()); // ends the transfer: the core ignores a repeated one
+            heir = nowNanos - sinceNanos < attemptNanos && heirs.contains(heir) ? heir : null;
+        } else if (!heirs.isEmpty() && (attempts == 0 || nowNanos - sinceNanos >= 2 * attemptNanos)) {
+            heir = heirs.get(attempts++ % heirs.size());
+            sinceNanos = nowNanos;
+            LOG.info("{} hands leadership to {}, because it leaves the group", settings.logPrefix(), heir);
+        }
+        if (heir != null) {
+            core.transferLeadership(heir);
+        }
+        return heir != null;
+    }
+
+    void leadershipLost() {
+        heir = null;
+        attempts = 0;
+    }
+}
