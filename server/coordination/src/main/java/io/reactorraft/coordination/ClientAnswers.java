@@ -50,8 +50,12 @@ final class ClientAnswers {
         if (session == null) {
             return null;
         }
-        int requests = state.names(Kind.LOCK).requestsOf(id)
-                + state.names(Kind.LEADERSHIP).requestsOf(id);
-        return new Session(session.instance(), session.caller(), requests);
+        return new Session(session.instance(), session.caller(), requests(state, id));
+    }
+
+    /** How many names the session holds or waits for. */
+    static int requests(CoordinationState state, long session) {
+        return state.names(Kind.LOCK).requestsOf(session)
+                + state.names(Kind.LEADERSHIP).requestsOf(session);
     }
 }

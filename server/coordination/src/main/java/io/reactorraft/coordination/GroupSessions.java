@@ -2,8 +2,10 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.coordination.serving.SessionLists;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,33 +20,53 @@ final class GroupSessions implements ClientSessions {
     /** A member that cannot catch up with the group for so long sends its waiting clients to other members. An election is shorter. */
     static final Duration LONGEST_SILENCE = Duration.ofSeconds(5);
 
+    private static final String SILENCE =
+            "this member has not caught up with a leader for " + LONGEST_SILENCE.toSeconds() + " s";
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Group group;
     private final Workers workers;
     private final WaitingClients waiting = new WaitingClients();
-    private final Attachment attachment;
+    private final ReplicaBackend backend;
+    private final StateLists lists;
     private final Mono<Answer> outOfTouch;
 
     GroupSessions(Group group, Workers workers) {
         this.group = group;
         this.workers = workers;
-        this.attachment = new Attachment(group, workers, LocalCoordination.SESSION_TIME, List.of(waiting));
+        this.backend = new ReplicaBackend(group, workers, LocalCoordination.SESSION_TIME, waiting);
+        this.lists = new StateLists(group);
         this.outOfTouch = outOfTouch(group, workers);
     }
 
     /** Does nothing until the node runs, and ends with it. */
     GroupSessions start() {
-        attachment.start(() -> {}, waiting::end);
+        backend.start().ended().subscribe(nothing -> {}, impossible -> {}, waiting::end);
         return this;
+    }
+
+    @Override
+    public Backend backend() {
+        return backend;
+    }
+
+    @Override
+    public Mono<Void> outOfTouch() {
+        return outOfTouch
+                .onErrorMap(silent -> new RaftException.NotLeader(SILENCE + ": ask another member", null))
+                .then();
+    }
+
+    @Override
+    public SessionLists lists() {
+        return lists;
     }
 
     /** Fails once this replica may miss a grant, and never emits. All waiting clients share one series of reads. */
     private static Mono<Answer> outOfTouch(Group group, Workers workers) {
         Mono<Boolean> silent = Mono.error(() -> new RaftException.OutcomeUnknown(
-                "this member has not caught up with a leader for " + LONGEST_SILENCE.toSeconds()
-                        + " s. The request keeps its place in the queue: repeat it on another member"));
+                SILENCE + ". The request keeps its place in the queue: repeat it on another member"));
         return Mono.delay(LOOK_INTERVAL, workers.owner())
                 .flatMap(look ->
                         group.read(Consistency.LINEARIZABLE, state -> true).onErrorComplete())
@@ -64,6 +86,11 @@ final class GroupSessions implements ClientSessions {
 
     @Override
     public Mono<Answer> open(String client, Duration time, long caller) {
+        return propose(opening(client, time, caller));
+    }
+
+    @Override
+    public Command opening(String client, Duration time, long caller) {
         if (client.isEmpty() || client.length() > MAX_NAME) {
             throw new IllegalArgumentException(
                     "the name of a client has 1 to " + MAX_NAME + " characters, got " + client.length());
@@ -73,7 +100,7 @@ final class GroupSessions implements ClientSessions {
             throw new IllegalArgumentException("a session lasts " + Limits.MIN_CLIENT_SESSION_MILLIS / 1_000 + " s to "
                     + Limits.MAX_SESSION_MILLIS / 60_000 + " min without a heartbeat, got " + millis + " ms");
         }
-        return propose(Commands.openForClient(client, millis, caller));
+        return Commands.openForClient(client, millis, caller);
     }
 
     @Override
@@ -109,7 +136,7 @@ final class GroupSessions implements ClientSessions {
 
     private Sinks.One<Answer> listenFor(HeldNames.Request request) {
         Sinks.One<Answer> told = waiting.add(request);
-        attachment.listen();
+        backend.listen();
         return told;
     }
 
@@ -167,7 +194,7 @@ final class GroupSessions implements ClientSessions {
                 owner(state, held.owner()), held.fence(), first, held.waiting().size());
     }
 
-    private static ClientSessions.Owner owner(CoordinationState state, HeldNames.Request request) {
+    static ClientSessions.Owner owner(CoordinationState state, HeldNames.Request request) {
         OwnerSession session = state.sessions().get(request.session());
         return new ClientSessions.Owner(session == null ? "" : session.instance(), request.session(), request.number());
     }

@@ -2,6 +2,8 @@ package io.reactorraft.coordination.serving;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.proto.Command;
 import java.time.Duration;
 import java.util.List;
 import reactor.core.publisher.Mono;
@@ -38,6 +40,9 @@ public interface ClientSessions {
      */
     Mono<Answer> open(String client, Duration time, long caller);
 
+    /** The command with which {@link #open} does that, for {@link #backend}. Checks its arguments in the same way. */
+    Command opening(String client, Duration time, long caller);
+
     /** What the group knows of a session; empty: it has ended. */
     Mono<Session> session(long session, Consistency consistency);
 
@@ -60,6 +65,15 @@ public interface ClientSessions {
 
     /** Who has the name; empty: nobody. */
     Mono<Holder> holder(Kind kind, String name);
+
+    /** All sessions, and all names that are held. */
+    SessionLists lists();
+
+    /** This replica, for clients that keep their sessions as members do. It checks nothing: a wrong command may halt the group. */
+    Backend backend();
+
+    /** Fails with {@code NotLeader} once this replica may miss what the group does. Never completes. */
+    Mono<Void> outOfTouch();
 
     /** What can be taken. A free leadership goes to the waiting session that has the fewest, a free lock to the one that came first. */
     enum Kind {

@@ -19,6 +19,7 @@ public record Caller(String name, Role role, long id) {
 
     private static final byte BY_NAME = 1;
     private static final byte BY_TOKEN = 2;
+    private static final byte BY_SECRET = 3;
 
     /** Tokens with the same name are one caller, so a token can be replaced while its sessions live. */
     public Caller(String name, Role role) {
@@ -28,6 +29,11 @@ public record Caller(String name, Role role, long id) {
     /** A token without a name stays the same caller when its line moves. */
     static Caller unnamed(Role role, int line, byte[] tokenHash) {
         return new Caller(EnumNames.of(role) + " of line " + line, role, id(BY_TOKEN, tokenHash));
+    }
+
+    /** The id of a client that proves by a secret which sessions are its own. */
+    public static long ofSecret(byte[] secret) {
+        return id(BY_SECRET, secret);
     }
 
     private static long id(byte domain, byte[] of) {

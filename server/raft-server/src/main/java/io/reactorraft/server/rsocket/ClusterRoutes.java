@@ -4,13 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.Leadership;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Documents;
-import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -20,12 +18,12 @@ final class ClusterRoutes {
     /** The most streams of leadership on one connection. A gateway may open one for each of its users; a leak ends here. */
     static final int MAX_LEADERSHIP_STREAMS = 1_000;
 
-    private static final Duration TOO_MANY_STREAMS_RETRY = Duration.ofSeconds(5);
-
     /** Nothing signals that a member has told its address, so a stream of the cluster looks this often. */
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
 
-    private final AtomicInteger leadershipStreams = new AtomicInteger();
+    private final StreamLimit streams = new StreamLimit(
+            MAX_LEADERSHIP_STREAMS,
+            "this connection has " + MAX_LEADERSHIP_STREAMS + " streams of leadership open: cancel some first");
     private final Readiness gate;
     private final String version;
     private final Routes.Client client;
@@ -67,21 +65,7 @@ final class ClusterRoutes {
     }
 
     private <T> Flux<T> counted(Flux<T> changes) {
-        return client.connection()
-                .paced(Flux.using(
-                        this::openLeadershipStream, open -> changes, open -> leadershipStreams.decrementAndGet()));
-    }
-
-    /** Counts one more stream; answers how many there are. */
-    private int openLeadershipStream() {
-        int open = leadershipStreams.incrementAndGet();
-        if (open > MAX_LEADERSHIP_STREAMS) {
-            leadershipStreams.decrementAndGet();
-            throw Problem.overloaded(
-                    "this connection has " + MAX_LEADERSHIP_STREAMS + " streams of leadership open: cancel some first",
-                    TOO_MANY_STREAMS_RETRY);
-        }
-        return open;
+        return client.connection().paced(streams.counted(changes));
     }
 
     private Mono<ObjectNode> status(Request request) {

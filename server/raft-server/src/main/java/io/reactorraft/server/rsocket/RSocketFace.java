@@ -50,11 +50,18 @@ public final class RSocketFace {
     /** Opens the port; {@code timeout} is that of every request which is not a stream. */
     public static Mono<RSocketFace> open(
             HostPort listen, Readiness gate, String version, Duration timeout, PortAccess door) {
+        return open(listen, gate, version, timeout, door, CoordinationRoutes.MAX_STREAMS);
+    }
+
+    /** The same, with room for so many streams of the coordination. */
+    static Mono<RSocketFace> open(
+            HostPort listen, Readiness gate, String version, Duration timeout, PortAccess door, int maxStreams) {
         return Mono.defer(() -> {
             LoopResources loops = LoopResources.create("raft-rsocket", MAX_EVENT_LOOPS, true);
             Sinks.Empty<Void> ending = Sinks.empty();
+            StreamLimit streams = CoordinationRoutes.streamLimit(maxStreams);
             Function<Routes.Client, Routes> routes =
-                    client -> new Routes(gate, version, timeout, ending.asMono(), client);
+                    client -> new Routes(gate, version, timeout, ending.asMono(), streams, client);
             return TcpServer.create()
                     .host(listen.host())
                     .port(listen.port())

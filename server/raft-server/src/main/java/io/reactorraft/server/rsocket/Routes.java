@@ -39,11 +39,12 @@ final class Routes implements RSocket {
     record Client(ClientConnection connection, DataFormat data, MetadataFormat metadata, ClientAccess access) {}
 
     /** All streams end when {@code ending} completes. */
-    Routes(Readiness gate, String version, Duration timeout, Publisher<?> ending, Client client) {
+    Routes(Readiness gate, String version, Duration timeout, Publisher<?> ending, StreamLimit streams, Client client) {
         this.ending = ending;
         this.client = client;
         add(new ClusterRoutes(gate, version, client).routes());
         add(new KeyRoutes(gate, timeout, client).routes());
+        add(new CoordinationRoutes(gate, timeout, client, streams).routes());
     }
 
     private void add(List<Route> more) {

@@ -1,0 +1,68 @@
+package io.reactorraft.server.rsocket;
+
+import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.End;
+import io.reactorraft.coordination.proto.Open;
+import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.server.api.Problem;
+import java.time.Duration;
+import reactor.core.publisher.Mono;
+
+/** Decides which commands of the coordination a client may propose. A kind of command that is not named here is refused. */
+record ClientCommands(ClientSessions sessions, SessionSecret secret) {
+
+    private static final Result NO_SESSION =
+            Result.newBuilder().setOutcome(Result.Outcome.NO_SESSION).build();
+
+    Mono<Result> propose(Command command) {
+        return switch (command.getChangeCase()) {
+            case OPEN -> sessions.backend().propose(opening(command.getOpen()));
+            case BEAT -> ofSession(command.getBeat().getSession(), command);
+            case END -> ofSession(endedByOwner(command.getEnd()), command);
+            case ACQUIRE -> {
+                requireRequest(
+                        command.getAcquire().getName(), command.getAcquire().getRequest());
+                yield ofSession(command.getAcquire().getSession(), command);
+            }
+            case RELEASE -> {
+                requireRequest(
+                        command.getRelease().getName(), command.getRelease().getRequest());
+                yield ofSession(command.getRelease().getSession(), command);
+            }
+            default -> throw Problem.invalid("command", "is none that a client may propose");
+        };
+    }
+
+    private Command opening(Open open) {
+        Duration time = Duration.ofMillis(Integer.toUnsignedLong(open.getSessionMillis()));
+        try {
+            return sessions.opening(open.getInstance(), time, secret.caller());
+        } catch (IllegalArgumentException wrong) {
+            throw Problem.invalid("open", String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private static long endedByOwner(End end) {
+        if (end.hasBeat() || end.hasSilence()) {
+            throw Problem.invalid("end", "only members judge the heartbeats of a session");
+        }
+        return end.getSession();
+    }
+
+    private static void requireRequest(String name, long number) {
+        if (name.isEmpty() || name.length() > ClientSessions.MAX_NAME) {
+            throw Problem.invalid(
+                    "name", "a name has 1 to " + ClientSessions.MAX_NAME + " characters, got " + name.length());
+        }
+        if (number < 1) {
+            throw Problem.invalid("request", "requests are numbered from 1 on");
+        }
+    }
+
+    /** A session that does not exist gets no entry in the log: another client may have opened it by then. */
+    private Mono<Result> ofSession(long session, Command command) {
+        return secret.owns(sessions, session)
+                .flatMap(lives -> lives ? sessions.backend().propose(command) : Mono.just(NO_SESSION));
+    }
+}

@@ -1,0 +1,48 @@
+package io.reactorraft.server.rsocket;
+
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.reactorraft.server.api.Problem;
+import io.reactorraft.server.api.ProblemType;
+import java.util.List;
+
+/**
+ * Reads the protobuf messages of clients. It refuses whatever this release does not know. In the log, such a part would halt the members,
+ * or mean something else to a later release.
+ */
+final class ClientMessages {
+
+    private ClientMessages() {}
+
+    static <M extends Message> M read(Parser<M> parser, byte[] data) {
+        try {
+            M message = parser.parseFrom(data);
+            requireKnown(message);
+            return message;
+        } catch (InvalidProtocolBufferException garbled) {
+            throw Problem.invalid("data", "is not the protobuf message of this route: " + garbled.getMessage());
+        }
+    }
+
+    private static void requireKnown(Object value) {
+        if (value instanceof List<?> values) {
+            values.forEach(ClientMessages::requireKnown);
+        } else if (value instanceof Message message) {
+            if (!message.getUnknownFields().isEmpty()) {
+                throw unknown("a field of " + message.getDescriptorForType().getName());
+            }
+            message.getAllFields().values().forEach(ClientMessages::requireKnown);
+        } else if (value instanceof EnumValueDescriptor constant
+                && constant.getType().findValueByNumber(constant.getNumber()) == null) {
+            throw unknown("a value of " + constant.getType().getName());
+        }
+    }
+
+    private static Problem unknown(String what) {
+        return Problem.of(
+                ProblemType.UPGRADE_NEEDED,
+                "the request has " + what + " that this release of raft-server does not know: upgrade the servers");
+    }
+}
