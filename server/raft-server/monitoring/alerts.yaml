@@ -248,6 +248,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} soon remembers no further idempotency keys"
           action: Raise the quota, or shorten the idempotency window.
+      - alert: RaftSessionsOrLocksNearlyFull
+        expr: raft_alarm{kind=~"sessions-nearly-full|locks-nearly-full"} == 1
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} raises {{ $labels.kind }}: soon no job gets its lock"
+          action: Find the client that leaks them with raft-server sessions or raft-server locks, and stop it.
       - alert: RaftCertificateExpires
         expr: raft_certificate_expiry_seconds < 14 * 86400
         labels:

@@ -138,6 +138,7 @@ public final class Server {
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, CATCH_UP))
                 .subscribe(index -> gate.caughtUp()));
         checks.add(ReplicaCheck.run(replica, locks, background).subscribe());
+        checks.add(ShortageCheck.run(replica, background).subscribe());
         checks.add(MemoryCheck.run(store, background).subscribe());
         checks.add(CertificateExpiry.watch(config.ports().security(), metrics.security()::expires)
                 .subscribe());

@@ -190,6 +190,7 @@ public final class Documents {
                     .put("message", alarm.message());
         }
         divergence(alarms, replica.divergence());
+        shortages(alarms, replica);
         ArrayNode members = body.putArray("members");
         boolean leads = status.leadership().role() == Role.LEADER;
         status.peers().forEach(peer -> member(members.addObject(), peer, leads));
@@ -210,6 +211,18 @@ public final class Documents {
         body.put("name", part.name()).put("version", part.version());
         ArrayNode missing = body.putArray("heldUpBy");
         part.heldUpBy().forEach(missing::add);
+    }
+
+    private static void shortages(ArrayNode alarms, Replica replica) {
+        for (Shortage shortage : Shortage.values()) {
+            String message = shortage.message(replica);
+            if (message != null) {
+                alarms.addObject()
+                        .put("kind", EnumNames.of(shortage))
+                        .put("node", replica.node().id())
+                        .put("message", message);
+            }
+        }
     }
 
     private static void divergence(ArrayNode alarms, @Nullable Divergence divergence) {

@@ -27,7 +27,7 @@ public final class RulesInForce {
      * @param what the client has asked for, in the plural
      */
     public static Mono<Void> require(Replica replica, String what, Duration timeout) {
-        if (part(replica).version() >= SERVES_CLIENTS) {
+        if (version(replica) >= SERVES_CLIENTS) {
             return Mono.empty();
         }
         Mono<Long> caughtUp = replica.node().readIndex(Consistency.LINEARIZABLE); // this member may lag
@@ -35,6 +35,11 @@ public final class RulesInForce {
                 .onErrorMap(error -> Problems.of(error, false))
                 .doOnNext(index -> refuseEarlier(part(replica), what))
                 .then();
+    }
+
+    /** The version of the coordination that the group follows, as far as this member has applied. */
+    static int version(Replica replica) {
+        return part(replica).version();
     }
 
     private static void refuseEarlier(RaftStatus.Part part, String what) {

@@ -42,6 +42,8 @@ public final class CommandLineInterface {
             "status",
             "leadership",
             "members",
+            "sessions",
+            "locks",
             "list",
             "inspect",
             "verify",
@@ -132,6 +134,8 @@ public final class CommandLineInterface {
                 .addSubcommand(new RangeCommand())
                 .addSubcommand(new WatchCommand())
                 .addSubcommand(new LockCommand())
+                .addSubcommand(new ListCommand.Locks())
+                .addSubcommand(new ListCommand.Sessions())
                 .addSubcommand(new StatusCommand())
                 .addSubcommand(new LeadershipCommand())
                 .addSubcommand(new SettingsCommand())

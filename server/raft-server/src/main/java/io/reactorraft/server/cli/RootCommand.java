@@ -34,6 +34,6 @@ final class RootCommand implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "say what to do: serve, demo or wal; certs or check-config; or put, get, delete, range, watch, lock,"
-                        + " status, leadership, settings, members, member, transfer, snapshot, backup, restore");
+                        + " locks, sessions, status, leadership, settings, members, member, transfer, snapshot, backup, restore");
     }
 }

@@ -39,8 +39,11 @@ record LockRoutes(Readiness gate, PortAccess door) {
     private static final String SESSIONS = "/v1/sessions/";
 
     List<Route> routes() {
+        ListRoutes lists = new ListRoutes(gate);
         return List.of(
-                keys("/v1/sessions", Map.of("POST", this::open)),
+                keys("/v1/sessions", Map.of("GET", lists::sessions, "POST", this::open)),
+                new Route("/v1/locks", Map.of("GET", exchange -> lists.names(exchange, Kind.LOCK))),
+                new Route("/v1/leaderships", Map.of("GET", exchange -> lists.names(exchange, Kind.LEADERSHIP))),
                 keys(SESSIONS, Map.of("PUT", this::heartbeat, "DELETE", this::end))
                         .with(Route.Trait.HEARTBEATS)
                         .with(Route.Trait.GIVES_BACK),

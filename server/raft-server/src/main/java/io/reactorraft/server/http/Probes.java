@@ -43,8 +43,8 @@ final class Probes {
 
     private static Mono<Answer> scrape(Exchange exchange, ServerMetrics metrics) {
         exchange.query().only(Set.of());
-        return Mono.fromCallable(metrics::scrape)
-                .subscribeOn(Schedulers.boundedElastic())
+        return metrics.count()
+                .then(Mono.fromCallable(metrics::scrape).subscribeOn(Schedulers.boundedElastic()))
                 .map(text -> Answer.text(200, "text/plain; version=0.0.4; charset=utf-8", text));
     }
 

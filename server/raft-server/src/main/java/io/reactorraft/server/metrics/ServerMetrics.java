@@ -18,8 +18,10 @@ import io.reactorraft.Alarm;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
+import io.reactorraft.coordination.serving.SessionLists;
 import io.reactorraft.server.EnumNames;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.Shortage;
 import io.reactorraft.spi.RaftMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /** All that one server measures, and how Prometheus reads it. Any thread; {@link #close} ends the JVM's own meters. */
 public final class ServerMetrics implements AutoCloseable {
@@ -48,6 +51,8 @@ public final class ServerMetrics implements AutoCloseable {
         Duration.ofSeconds(5),
         Duration.ofSeconds(10)
     };
+
+    private static final Duration LONGEST_COUNT = Duration.ofMillis(500);
 
     /** The node records these alarms by itself. */
     private static final Set<Alarm.Kind> RECORDED =
@@ -124,6 +129,8 @@ public final class ServerMetrics implements AutoCloseable {
         gauge("raft.kv.revision", group, replica, each -> each.store().revision());
         gauge("raft.kv.remembered", group, replica, each -> each.store().remembered());
         gauge("raft.kv.remembered.limit", group, replica, each -> each.store().mostRemembered());
+        gauge("raft.kv.writers", group, replica, each -> each.store().writers());
+        showCoordination(replica, group);
         gauge("raft.alarm", group.and("kind", "divergence"), replica, each -> each.divergence() == null ? 0 : 1);
         for (Alarm.Kind kind : Alarm.Kind.values()) {
             if (!RECORDED.contains(kind)) {
@@ -133,6 +140,31 @@ public final class ServerMetrics implements AutoCloseable {
         for (Role role : Role.values()) {
             gauge("raft.role", group.and("role", EnumNames.of(role)), replica, each -> role(each) == role ? 1 : 0);
         }
+    }
+
+    private void showCoordination(Replica replica, Tags group) {
+        SessionLists lists = replica.sessions().lists();
+        gauge("raft.lock.sessions", group, replica, each -> lists.counted().sessions());
+        gauge("raft.lock.sessions.idle", group, replica, each -> lists.counted().idleSessions());
+        gauge("raft.lock.sessions.limit", group, replica, Shortage.SESSIONS_NEARLY_FULL::limit);
+        gauge("raft.lock.requests", group, replica, each -> lists.counted().requests());
+        gauge("raft.lock.requests.limit", group, replica, Shortage.LOCKS_NEARLY_FULL::limit);
+        for (Shortage kind : Shortage.values()) {
+            gauge(
+                    "raft.alarm",
+                    group.and("kind", EnumNames.of(kind)),
+                    replica,
+                    each -> kind.message(each) == null ? 0 : 1);
+        }
+    }
+
+    /** Renews what only the apply thread can count. While that thread hangs, the former numbers stay. Never fails. */
+    public Mono<Void> count() {
+        return Mono.fromSupplier(bound::get)
+                .flatMap(replica -> replica.sessions().lists().count())
+                .timeout(LONGEST_COUNT)
+                .onErrorComplete()
+                .then();
     }
 
     private static boolean raises(Replica replica, Alarm.Kind kind) {

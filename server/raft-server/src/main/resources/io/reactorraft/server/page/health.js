@@ -15,6 +15,8 @@ const ADVICE = {
   'lost-entries': ['A member lost entries with the power', 'The others send them again. If most members lost power, compare the data with a backup.'],
   'time-ahead': ["The cluster's clock is ahead", 'Set the clocks of all machines right, with NTP for instance.'],
   'write-undone': ['A write that may have been acknowledged was undone', 'Check what depends on the skipped command. Then restart the member.'],
+  'sessions-nearly-full': ['Soon no client gets a session', 'Find the client that opens sessions and does not end them, and stop it.'],
+  'locks-nearly-full': ['Soon no client gets a lock', 'Find the client that takes locks and does not release them, and stop it.'],
   divergence: ['A replica differs from the others', 'If one member is named, keep a copy of its directory and replace it. If several are, replace none yet.'],
 };
 

@@ -5,6 +5,7 @@ import * as figures from './figures.js';
 import { judge } from './health.js';
 import * as keys from './keys.js';
 import * as leadership from './leadership.js';
+import * as locks from './locks.js';
 import * as members from './members.js';
 import { parse } from './metrics.js';
 import { ask, events, onTokenNeeded, pause } from './server.js';
@@ -69,6 +70,13 @@ async function keepLooking(signal) {
   }
 }
 
+async function followLocks(signal) {
+  while (!signal.aborted) {
+    await locks.update(PATIENCE);
+    await pause(BETWEEN_LOOKS);
+  }
+}
+
 async function followLeadership(signal) {
   while (!signal.aborted) {
     try {
@@ -92,6 +100,7 @@ function followVisibility() {
     seen = new AbortController();
     keepLooking(seen.signal);
     followLeadership(seen.signal);
+    followLocks(seen.signal);
     keys.follow(seen.signal);
   }
 }

@@ -298,6 +298,35 @@ class ClientCommandsTest {
     }
 
     @Test
+    void allSessionsAndLocksAreListedAndTheirNamesCommandNoTerminal() {
+        assertThat(run("sessions").out()).isEqualTo("SESSION  CLIENT  TIME  REQUESTS\n");
+        HttpClient http = HttpClient.newHttpClient();
+        String session =
+                send(http, "POST", "/v1/sessions?time=10m&client=a%1B%5B2J").replaceAll("\\D", "");
+        send(http, "PUT", "/v1/leaderships/report?request=1&session=" + session);
+        for (int n = 1_000; n <= 2_000; n++) { // one more than a page
+            send(http, "PUT", "/v1/locks/l%20" + n + "?request=" + n + "&session=" + session);
+        }
+
+        assertThat(run("sessions").out()).contains(session + "  a\\u001B[2J  600s      1002");
+        assertThat(run("sessions", "b", "-o", "json").out()).isEmpty();
+        assertThat(run("locks").out()).hasLineCount(1_002).contains("l 1000  a\\u001B[2J", "l 2000");
+        assertThat(run("locks", "--leaderships", "--consistency", "stale", "-o", "json")
+                        .out())
+                .startsWith("{\"name\":\"report\"")
+                .hasLineCount(1);
+    }
+
+    private String send(HttpClient http, String method, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(endpoint + path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
+    }
+
+    @Test
     void aKeyCommandsNoTerminal() {
         run("put", "k/\u001B[2J\n", "x");
         assertThat(run("range", "k/").out()).contains("k/\\u001B[2J\\n").hasLineCount(2);

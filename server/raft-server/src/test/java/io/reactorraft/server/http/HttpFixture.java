@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
+import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.store.ClientBytes;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;
@@ -38,6 +39,7 @@ final class HttpFixture implements AutoCloseable {
 
     final KeyValueStore store = new KeyValueStore();
     final FakeNode node = new FakeNode(store);
+    final ClientSessions sessions = node.clientSessions();
     final Scheduler watchThread = Schedulers.newSingle("test-watch", true);
     final Watches watches;
     final ServerMetrics metrics = new ServerMetrics("1.2.3", "test");
@@ -96,7 +98,7 @@ final class HttpFixture implements AutoCloseable {
 
     /** The same, while the node still gets what the group has. */
     HttpFixture behind() {
-        Replica replica = new Replica(node, store, watches, node.clientSessions(), "test");
+        Replica replica = new Replica(node, store, watches, sessions, "test");
         metrics.show(replica);
         gate.open(replica);
         return this;

@@ -122,6 +122,33 @@ class PageInBrowserTest {
     }
 
     @Test
+    void locksAndSessionsAreShownAndTheirNamesStayText() {
+        browser.await("#lock-note", "Nobody holds one.");
+        String session = hold("%3Cscript%3E", "%3Cimg%20src=x%20onerror=alert(1)%3E");
+        browser.await("#lock-rows th", "<script>");
+        browser.await("#lock-rows [data-label=Holder]", MARKUP);
+        browser.await("#session-rows th", MARKUP);
+        browser.await("#session-rows [data-label=Session]", session);
+        assertThat(browser.evaluate("document.querySelectorAll('img, script:not([src])').length")
+                        .asInt())
+                .isZero();
+
+        http.send("DELETE", "/v1/sessions/" + session, "");
+        browser.await("#session-note", "No session is open.");
+    }
+
+    /** Answers the session. */
+    private String hold(String lock, String client) {
+        String session = http.send("POST", "/v1/sessions?time=10m&client=" + client, "")
+                .body()
+                .replaceAll("\\D", "");
+        assertThat(http.put("/v1/locks/" + lock + "?request=1&session=" + session, "")
+                        .status())
+                .isEqualTo(200);
+        return session;
+    }
+
+    @Test
     void aKeyThatExistsOrThatNoAddressCanNameIsNotMade() {
         http.put("/v1/kv/a", "1");
         browser.await("#key-list .key", "a");
@@ -231,7 +258,9 @@ class PageInBrowserTest {
     void nothingStandsBesideTheScreen(int width) {
         http.put("/v1/kv/" + "long".repeat(100), "value ".repeat(100));
         http.node.alarms(new Alarm(Alarm.Kind.DISK_FULL, "/a/very/long/path".repeat(20)));
+        hold("lock".repeat(100), "client".repeat(80));
         browser.resize(width, 700);
+        browser.await("#lock-rows", "locklock");
         browser.await("#alarm-list", "The disk is full");
         browser.await("#key-list .key", "longlong");
         assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt())

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,9 @@ class TroubleshootingPageTest {
 
     private static final Path PAGE = Path.of("../docs/operating/troubleshooting.md");
     private static final Path ADVICE = Path.of("src/main/resources/io/reactorraft/server/page/health.js");
+
+    /** A server has fixed members, and never raises these. */
+    private static final Set<Alarm.Kind> OF_DISCOVERY = Set.of(Alarm.Kind.NOT_LISTED, Alarm.Kind.NO_MAJORITY);
 
     private static List<String> headings() {
         return Pattern.compile("(?m)^### (.+)")
@@ -36,8 +40,9 @@ class TroubleshootingPageTest {
 
     @Test
     void everyAlarmHasASectionAndAdviceOnThePage() {
-        List<String> kinds = new ArrayList<>(List.of("divergence"));
+        List<String> kinds = new ArrayList<>(List.of("divergence", "sessions-nearly-full", "locks-nearly-full"));
         Stream.of(Alarm.Kind.values())
+                .filter(kind -> !OF_DISCOVERY.contains(kind))
                 .map(kind -> kind.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                 .forEach(kinds::add);
         for (String kind : kinds) {

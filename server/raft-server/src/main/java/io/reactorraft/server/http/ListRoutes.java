@@ -1,0 +1,87 @@
+package io.reactorraft.server.http;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.reactorraft.Consistency;
+import io.reactorraft.coordination.serving.ClientSessions.Kind;
+import io.reactorraft.coordination.serving.SessionLists;
+import io.reactorraft.coordination.serving.SessionLists.HeldName;
+import io.reactorraft.coordination.serving.SessionLists.ListedSession;
+import io.reactorraft.coordination.serving.SessionLists.Page;
+import io.reactorraft.server.Durations;
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.api.LockAnswers;
+import io.reactorraft.server.api.Operations;
+import io.reactorraft.server.api.Readiness;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** The lists of sessions, locks and leaderships, a page at a time. Each page shows the state of its own moment. */
+record ListRoutes(Readiness gate) {
+
+    /** What an item with long names takes while its page is written, about. */
+    private static final int ITEM_BYTES = 2 << 10;
+
+    Mono<Answer> sessions(Exchange exchange) {
+        SessionLists lists = gate.pass().sessions().lists();
+        Query query = query(exchange);
+        long after = Objects.requireNonNullElse(query.number("after", 0), 0L);
+        Mono<Page<ListedSession>> page =
+                lists.sessions(query.one("prefix", ""), after, limit(query), consistency(query));
+        return answer(
+                exchange,
+                page,
+                "sessions",
+                (item, session) -> item.put("session", session.id())
+                        .put("client", session.client())
+                        .put("time", Durations.text(session.time()))
+                        .put("requests", session.requests()));
+    }
+
+    Mono<Answer> names(Exchange exchange, Kind kind) {
+        SessionLists lists = gate.pass().sessions().lists();
+        Query query = query(exchange);
+        Mono<Page<HeldName>> page =
+                lists.names(kind, query.one("prefix", ""), query.one("after", ""), limit(query), consistency(query));
+        return answer(
+                exchange,
+                page,
+                kind == Kind.LOCK ? "locks" : "leaderships",
+                (item, held) -> item.put("name", held.name())
+                        .put("fence", held.fence())
+                        .put("client", held.owner().client())
+                        .put("session", held.owner().session())
+                        .put("request", held.owner().request())
+                        .put("waitingCount", held.waitingCount()));
+    }
+
+    private static Query query(Exchange exchange) {
+        Query query = exchange.query();
+        query.only(Set.of("prefix", "after", "limit", "consistency"));
+        return query;
+    }
+
+    private static int limit(Query query) {
+        return Operations.pageLimit(query.number("limit", 1));
+    }
+
+    private static Consistency consistency(Query query) {
+        return Operations.consistency(query.one("consistency"));
+    }
+
+    private static <T> Mono<Answer> answer(
+            Exchange exchange, Mono<Page<T>> read, String field, BiConsumer<ObjectNode, T> write) {
+        return LockAnswers.within(exchange.remaining(), read, "the read")
+                .publishOn(Schedulers.parallel()) // the node's signals must not wait for a large page
+                .map(page -> {
+                    exchange.take((long) ITEM_BYTES * page.items().size());
+                    ObjectNode body = Json.object();
+                    ArrayNode items = body.putArray(field);
+                    page.items().forEach(item -> write.accept(items.addObject(), item));
+                    return Answer.json(body.put("total", page.total()).put("more", page.more()));
+                });
+    }
+}
