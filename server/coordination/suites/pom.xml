@@ -8,8 +8,8 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>raft-coordination-suites</artifactId>
-  <name>Reactor Raft: the lock tests of others</name>
-  <description>Runs the published lock tests of Hazelcast and Curator on our locks</description>
+  <name>Reactor Raft: both forms of the coordination</name>
+  <description>Runs one contract, and the published tests of ShedLock, Hazelcast and Curator, embedded and through the client</description>
 
   <properties>
     <!-- The last release that published its lock tests. -->
@@ -29,6 +29,51 @@
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-spring-boot-autoconfigure</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>7.10.1</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <version>6.6.1</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.hazelcast</groupId>
