@@ -31,4 +31,10 @@ public interface Election {
 
     /** The id of the instance that leads, as this one sees it: now, then at each change. Empty: none does. */
     Flux<Optional<String>> leader();
+
+    /** As {@link #leader}, with the fencing token. Also emits when the same instance gets the leadership anew. */
+    default Flux<Optional<Leader>> leaders() {
+        return Flux.error(
+                new UnsupportedOperationException("this implementation of Election does not know the fencing token"));
+    }
 }

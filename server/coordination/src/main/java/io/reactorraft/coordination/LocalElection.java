@@ -33,10 +33,16 @@ final class LocalElection implements Election {
 
     @Override
     public Flux<Optional<String>> leader() {
+        return leaders().map(leader -> leader.map(Leader::instance)).distinctUntilChanged();
+    }
+
+    @Override
+    public Flux<Optional<Leader>> leaders() {
         return backend.follow(Queries.holder(Kind.LEADERSHIP, name))
                 .publishOn(workers.signals(), 1)
-                .map(answer -> answer.hasHolder() ? Optional.of(answer.getHolder()) : Optional.<String>empty())
-                .distinctUntilChanged()
+                .map(answer -> answer.hasHolder()
+                        ? Optional.of(new Leader(answer.getHolder(), answer.getFence()))
+                        : Optional.<Leader>empty())
                 .concatMap(leader -> leaderships.lostWorkEnded(name).thenReturn(leader));
     }
 }

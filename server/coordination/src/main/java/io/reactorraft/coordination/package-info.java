@@ -6,7 +6,7 @@
  *   what the application calls, on any thread
  *     the entry            Coordination, RemoteCoordination; LocalCoordination
  *     locks                FencedLock, Grant; LocalLock, BlockingLock, ThreadHolds
- *     leaderships          Election; LocalElection, Leaderships
+ *     leaderships          Election, Leader; LocalElection, Leaderships
  *     the shared map       SharedMap, Entry; LocalMap, DecodedMap, UpdateQueues
  *     work under a name    Work, CancelThreads
  *   this process as an owner, on the owner's thread

@@ -1,0 +1,115 @@
+package io.reactorraft.client;
+
+import io.reactorraft.RaftException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+
+/** Bounds the requests of one client: so many are under way, so many wait in their order, and the others are refused. Thread-safe. */
+final class Admission {
+    /** A server takes 4,096 requests on one connection, and the session needs its share. */
+    static final Limit UNDER_WAY = new Limit(1_024, 8 << 20);
+
+    /** Those that are under way and those that wait, together. */
+    static final Limit ALL = new Limit(50_000, 64 << 20);
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+    private final Scheduler loop;
+    private final Load underWay;
+    private final Load all;
+    private final Set<Turn> waiting = new LinkedHashSet<>();
+
+    record Limit(int requests, long bytes) {}
+
+    private static final class Load {
+        private final Limit limit;
+        private int requests;
+        private long bytes;
+
+        Load(Limit limit) {
+            this.limit = limit;
+        }
+
+        boolean tryAdd(Turn turn) {
+            if (requests >= limit.requests || bytes + turn.bytes > limit.bytes) {
+                return false;
+            }
+            requests++;
+            bytes += turn.bytes;
+            return true;
+        }
+
+        void remove(Turn turn) {
+            requests--;
+            bytes -= turn.bytes;
+        }
+    }
+
+    private static final class Turn {
+        private final int bytes;
+        private Sinks.@Nullable Empty<Void> begins; // null: the request did not wait
+
+        Turn(int bytes) {
+            this.bytes = bytes;
+        }
+    }
+
+    Admission(Scheduler loop, Limit underWay, Limit all) {
+        this.loop = loop;
+        this.underWay = new Load(underWay);
+        this.all = new Load(all);
+    }
+
+    /** Subscribes to the request when its turn has come. */
+    <T> Mono<T> admit(int bytes, Mono<T> request) {
+        return Mono.using(
+                () -> enter(bytes),
+                // By the loop, or requests that fail at once would start one another on one stack.
+                turn -> turn.begins == null
+                        ? request
+                        : turn.begins.asMono().publishOn(loop).then(request),
+                turn -> leave(turn).forEach(Sinks.Empty::tryEmitEmpty));
+    }
+
+    private synchronized Turn enter(int bytes) {
+        Turn turn = new Turn(bytes);
+        if (!all.tryAdd(turn)) {
+            throw new RaftException.Overloaded(
+                    "this client has " + all.requests + " requests with " + all.bytes
+                            + " bytes that are not answered yet, and takes no more",
+                    RETRY_AFTER);
+        }
+        if (!waiting.isEmpty() || !underWay.tryAdd(turn)) {
+            turn.begins = Sinks.empty();
+            waiting.add(turn);
+        }
+        return turn;
+    }
+
+    /** Answers the signals of those whose turn has come. */
+    private synchronized List<Sinks.Empty<Void>> leave(Turn turn) {
+        all.remove(turn);
+        if (!waiting.remove(turn)) {
+            underWay.remove(turn);
+        }
+        List<Sinks.Empty<Void>> begin = new ArrayList<>();
+        for (Iterator<Turn> each = waiting.iterator(); each.hasNext(); ) {
+            Turn next = each.next();
+            if (!underWay.tryAdd(next)) {
+                break;
+            }
+            each.remove();
+            begin.add(Objects.requireNonNull(next.begins));
+        }
+        return begin;
+    }
+}

@@ -1,0 +1,120 @@
+package io.reactorraft.client;
+
+import io.reactorraft.RaftException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.util.retry.Retry;
+
+/** Tries requests and streams again, on whichever server the client has at the time. Thread-safe. */
+final class Calls {
+    /** The pause between tries is an eighth of the time spent so far. So a short outage ends soon, and a long one costs little. */
+    private static final int PAUSE_SHARE = 8;
+
+    private static final long MIN_PAUSE_MILLIS = 10;
+    private static final long MAX_PAUSE_MILLIS = 500;
+    private static final Duration STREAM_PAUSE = Duration.ofMillis(100);
+
+    private final Connections connections;
+    private final Admission admission;
+    private final Scheduler loop;
+    private final Duration timeout;
+
+    Calls(Connections connections, Admission admission, Scheduler loop, Duration timeout) {
+        this.connections = connections;
+        this.admission = admission;
+        this.loop = loop;
+        this.timeout = timeout;
+    }
+
+    /** A read of the application. */
+    <T> Mono<T> read(Function<Connection, Mono<T>> attempt) {
+        return inTurn(Call.Effect.READ, 0, (connection, call) -> attempt.apply(connection));
+    }
+
+    /** A request of the application, with so many bytes. It waits while too many are under way. */
+    <T> Mono<T> inTurn(Call.Effect effect, int bytes, BiFunction<Connection, Call, Mono<T>> attempt) {
+        return Mono.defer(() -> {
+            Call call = new Call(effect);
+            AtomicBoolean admitted = new AtomicBoolean();
+            Mono<T> tries = tries(call, attempt).doFirst(() -> admitted.set(true));
+            return limited(call, admission.admit(bytes, tries), admitted::get);
+        });
+    }
+
+    /** A request of the session, which must not wait behind the application's load. The coordination bounds these requests itself. */
+    <T> Mono<T> atOnce(Call.Effect effect, BiFunction<Connection, Call, Mono<T>> attempt) {
+        return Mono.defer(() -> {
+            Call call = new Call(effect);
+            return limited(call, tries(call, attempt), () -> true);
+        });
+    }
+
+    private <T> Mono<T> limited(Call call, Mono<T> tries, BooleanSupplier admitted) {
+        return tries.timeout(timeout, Mono.error(() -> late(call, admitted.getAsBoolean())), loop)
+                .onErrorMap(call::conclude);
+    }
+
+    private Throwable late(Call call, boolean admitted) {
+        String within = " within " + timeout.toMillis() + " ms";
+        ClientStatus status = connections.status();
+        Failure last = call.lastFailure();
+        if (status.server() == null) {
+            String why = Objects.requireNonNullElse(status.lastFailure(), "no server has answered");
+            return Failure.unreachable("no server could be reached" + within + ": " + why);
+        }
+        if (last != null) {
+            return last;
+        }
+        return admitted
+                ? Failure.unreachable("the server at " + status.server() + " did not answer" + within)
+                : Failure.busy("the request did not get its turn" + within + ", behind this client's other requests");
+    }
+
+    private <T> Mono<T> tries(Call call, BiFunction<Connection, Call, Mono<T>> attempt) {
+        long began = loop.now(TimeUnit.NANOSECONDS);
+        return tryOnce(call, attempt)
+                .retryWhen(Retry.from(signals -> signals.concatMap(signal -> {
+                    if (!(signal.failure() instanceof Failure failure) || !call.survives(failure)) {
+                        return Mono.error(signal.failure());
+                    }
+                    long spent = TimeUnit.NANOSECONDS.toMillis(loop.now(TimeUnit.NANOSECONDS) - began);
+                    long pause = Math.max(MIN_PAUSE_MILLIS, Math.min(MAX_PAUSE_MILLIS, spent / PAUSE_SHARE));
+                    return Mono.delay(Duration.ofMillis(pause), loop);
+                })));
+    }
+
+    private <T> Mono<T> tryOnce(Call call, BiFunction<Connection, Call, Mono<T>> attempt) {
+        return connections
+                .current()
+                .flatMap(connection -> attempt.apply(connection, call).doOnError(error -> blame(connection, error)));
+    }
+
+    /** Opens the stream again whenever it completes or breaks. Completes when the client is closed. */
+    <T> Flux<T> stream(Function<Connection, Flux<T>> open) {
+        return connections
+                .current()
+                .flatMapMany(connection -> open.apply(connection).doOnError(error -> blame(connection, error)))
+                .onErrorComplete(error -> error instanceof Failure failure && failure.isTransient())
+                .repeatWhen(ends -> ends.concatMap(end -> Mono.delay(STREAM_PAUSE, loop)))
+                .onErrorMap(Failure.class, Failure::toError)
+                .transform(this::untilClosed);
+    }
+
+    <T> Flux<T> untilClosed(Flux<T> stream) {
+        return stream.onErrorComplete(RaftException.Stopped.class).takeUntilOther(connections.closed());
+    }
+
+    private void blame(Connection connection, Throwable error) {
+        if (error instanceof Failure failure && failure.blamesServer()) {
+            connections.doubt(connection);
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.reactorraft.client;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.reactorraft.rsocket.TlsFailure;
+import io.rsocket.Payload;
+import io.rsocket.RSocket;
+import io.rsocket.exceptions.ApplicationErrorException;
+import io.rsocket.exceptions.RejectedException;
+import io.rsocket.metadata.AuthMetadataCodec;
+import io.rsocket.metadata.CompositeMetadataCodec;
+import io.rsocket.metadata.TaggingMetadataCodec;
+import io.rsocket.metadata.WellKnownMimeType;
+import io.rsocket.util.DefaultPayload;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+
+/** One connection to one server. Its publishers fail with a {@link Failure} alone. Thread-safe. */
+final class Connection {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
+
+    /** A request that ends at the same moment as its connection leaves RSocket with an error that nobody waits for. */
+    static final Context QUIET = Context.of("reactor.onErrorDropped.local", (Consumer<Throwable>)
+            error -> LOG.debug("After the end of a request: {}", error.toString()));
+
+    private final RSocket socket;
+    private final ServerAddress address;
+    private final InetSocketAddress target;
+    private final Supplier<@Nullable String> token;
+    private final Map<String, Metadata> metadata = new ConcurrentHashMap<>(); // by route
+    private final AtomicInteger requests = new AtomicInteger();
+    private volatile boolean closed;
+    private volatile boolean earlierRelease;
+
+    /** What a request of one route carries beside its data. */
+    private record Metadata(@Nullable String token, ByteString bytes) {}
+
+    /** @param token is asked for each request, so a renewed token needs no new connection */
+    Connection(RSocket socket, ServerAddress address, InetSocketAddress target, Supplier<@Nullable String> token) {
+        this.socket = socket;
+        this.address = address;
+        this.target = target;
+        this.token = token;
+    }
+
+    ServerAddress address() {
+        return address;
+    }
+
+    /** One of the addresses that the host's name stands for. */
+    InetSocketAddress target() {
+        return target;
+    }
+
+    Mono<byte[]> request(String route, byte[] data) {
+        return Mono.defer(() -> {
+                    requests.incrementAndGet();
+                    return socket.requestResponse(payload(route, data));
+                })
+                .map(Connection::data)
+                .onErrorMap(Connection::failure)
+                .switchIfEmpty(Mono.error(() -> Failure.garbled("it is empty")))
+                .contextWrite(QUIET);
+    }
+
+    Mono<Document> request(String route, Document data) {
+        return request(route, data.toJson()).map(Document::parse);
+    }
+
+    Flux<byte[]> stream(String route, byte[] data) {
+        return Flux.defer(() -> socket.requestStream(payload(route, data)))
+                .map(Connection::data)
+                .onErrorMap(Connection::failure)
+                .contextWrite(QUIET);
+    }
+
+    Flux<Document> stream(String route, Document data) {
+        return stream(route, data.toJson()).map(Document::parse);
+    }
+
+    /** Answers how many requests were sent since the last call. */
+    int takeRequestCount() {
+        return requests.getAndSet(0);
+    }
+
+    void markEarlierRelease() {
+        earlierRelease = true;
+    }
+
+    /** Whether the server has only the routes of keys, watches and leadership. */
+    boolean isEarlierRelease() {
+        return earlierRelease;
+    }
+
+    boolean isClosed() {
+        return closed || socket.isDisposed();
+    }
+
+    /** Fails all requests and streams that are under way. */
+    void close() {
+        closed = true;
+        socket.dispose();
+    }
+
+    private Payload payload(String route, byte[] data) {
+        if (isClosed()) {
+            throw Failure.unreachable("the connection was closed");
+        }
+        String now = token.get();
+        Metadata known = metadata.get(route);
+        if (known == null || !Objects.equals(known.token, now)) {
+            known = new Metadata(now, encode(route, now));
+            metadata.put(route, known);
+        }
+        return DefaultPayload.create(ByteBuffer.wrap(data), known.bytes.asReadOnlyByteBuffer());
+    }
+
+    private static ByteString encode(String route, @Nullable String token) {
+        CompositeByteBuf all = HEAP.compositeBuffer();
+        try {
+            CompositeMetadataCodec.encodeAndAddMetadata(
+                    all,
+                    HEAP,
+                    WellKnownMimeType.MESSAGE_RSOCKET_ROUTING,
+                    TaggingMetadataCodec.createTaggingContent(HEAP, List.of(route)));
+            if (token != null) {
+                CompositeMetadataCodec.encodeAndAddMetadata(
+                        all,
+                        HEAP,
+                        WellKnownMimeType.MESSAGE_RSOCKET_AUTHENTICATION,
+                        AuthMetadataCodec.encodeBearerMetadata(HEAP, token.toCharArray()));
+            }
+            return ByteString.copyFrom(ByteBufUtil.getBytes(all));
+        } finally {
+            all.release();
+        }
+    }
+
+    private static byte[] data(Payload payload) {
+        try {
+            return ByteBufUtil.getBytes(payload.sliceData());
+        } finally {
+            payload.release();
+        }
+    }
+
+    /** Puts an error of RSocket or of the network into words. */
+    static Failure failure(Throwable error) {
+        if (error instanceof RejectedException || error instanceof ApplicationErrorException) {
+            return Failure.answered(String.valueOf(error.getMessage()), error instanceof ApplicationErrorException);
+        }
+        Throwable last = error;
+        for (Throwable each = error; each != null; each = each.getCause()) {
+            if (each instanceof Failure failure) {
+                return failure;
+            }
+            if (each instanceof SSLException
+                    && !String.valueOf(each.getMessage()).contains("timed out")) {
+                return Failure.tls(TlsFailure.reason(each));
+            }
+            last = each;
+        }
+        boolean isBare = last instanceof ClosedChannelException || last instanceof CancellationException;
+        return Failure.lost(isBare || last.getMessage() == null ? "the connection was closed" : last.getMessage());
+    }
+}

@@ -1,0 +1,125 @@
+package io.reactorraft.client;
+
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.resolver.NoopAddressResolverGroup;
+import io.reactorraft.rsocket.CertificateNames;
+import io.rsocket.DuplexConnection;
+import io.rsocket.core.RSocketConnector;
+import io.rsocket.metadata.WellKnownMimeType;
+import io.rsocket.transport.netty.RSocketLengthCodec;
+import io.rsocket.transport.netty.TcpDuplexConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+import reactor.netty.resources.LoopResources;
+import reactor.netty.tcp.TcpClient;
+
+/** Makes real connections, over TCP and TLS. */
+final class Dialler implements Network {
+    /** The largest answer: a value of 1 MiB as base64, or the list of all instances, with room to spare. */
+    static final int MAX_ANSWER_BYTES = 16 << 20;
+
+    private static final int KEEPALIVES_IN_A_SILENCE = 3;
+    private static final int MAX_THREADS = 4;
+
+    /** Shared by all clients of the process. Not those of the application, whose load would delay heartbeats. */
+    private static final LoopResources THREADS = LoopResources.create(
+            "raft-client", Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()), true);
+
+    private final EventLoop eventLoop = THREADS.onServer(false).next();
+    private final Scheduler loop = Schedulers.fromExecutorService(eventLoop);
+    private final Secrets secrets;
+    private final Duration silence;
+
+    Dialler(Secrets secrets, Duration silence) {
+        this.secrets = secrets;
+        this.silence = silence;
+    }
+
+    @Override
+    public Scheduler loop() {
+        return loop;
+    }
+
+    @Override
+    public Flux<InetSocketAddress> resolve(ServerAddress address) {
+        return Mono.fromCallable(() -> InetAddress.getAllByName(address.host()))
+                .subscribeOn(Schedulers.boundedElastic())
+                .onErrorMap(error -> Failure.unreachable("the host cannot be looked up: " + error.getMessage()))
+                .flatMapMany(Flux::fromArray)
+                .map(each -> new InetSocketAddress(each, address.port()));
+    }
+
+    @Override
+    public Mono<Connection> connect(ServerAddress address, InetSocketAddress target) {
+        RSocketConnector connector = RSocketConnector.create()
+                .dataMimeType(WellKnownMimeType.APPLICATION_JSON.getString())
+                .metadataMimeType(WellKnownMimeType.MESSAGE_RSOCKET_COMPOSITE_METADATA.getString())
+                .maxInboundPayloadSize(MAX_ANSWER_BYTES)
+                .keepAlive(silence.dividedBy(KEEPALIVES_IN_A_SILENCE), silence);
+        return secrets.read()
+                .then(connector.connect(() -> open(address, target)))
+                .map(socket -> new Connection(socket, address, target, secrets::token))
+                .onErrorMap(Connection::failure)
+                .contextWrite(Connection.QUIET);
+    }
+
+    private Mono<DuplexConnection> open(ServerAddress address, InetSocketAddress target) {
+        TcpClient plain = TcpClient.newConnection()
+                .runOn(preferNative -> eventLoop, false)
+                .resolver(NoopAddressResolverGroup.INSTANCE)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .remoteAddress(() -> target);
+        SslContext tls = secrets.tls();
+        return plain.connect()
+                .flatMap(open -> (tls == null ? Mono.<Void>empty() : secure(open, tls, address))
+                        .then(Mono.<DuplexConnection>fromSupplier(() -> new TcpDuplexConnection(
+                                open.addHandlerLast(new FirstBytes()).addHandlerLast(new RSocketLengthCodec()))))
+                        .doOnError(error -> open.dispose()));
+    }
+
+    /** Nothing is sent, and so no token, before the server's certificate is known to name the host. */
+    private static Mono<Void> secure(reactor.netty.Connection open, SslContext tls, ServerAddress address) {
+        SslHandler handler = tls.newHandler(open.channel().alloc(), address.host(), address.port());
+        return Mono.create(done -> {
+            handler.handshakeFuture().addListener(handshake -> {
+                Throwable failure = handshake.isSuccess() ? wrongName(handler.engine(), address) : handshake.cause();
+                if (failure == null) {
+                    done.success();
+                } else {
+                    done.error(failure);
+                }
+            });
+            open.channel().pipeline().addFirst(handler);
+        });
+    }
+
+    /** Java lets a common name, or a wildcard within a name, stand for a host. RFC 9525 does not. */
+    private static @Nullable Failure wrongName(SSLEngine engine, ServerAddress address) {
+        try {
+            CertificateNames names =
+                    CertificateNames.of((X509Certificate) engine.getSession().getPeerCertificates()[0]);
+            return names.coverHost(address.host())
+                    ? null
+                    : Failure.tls("its certificate is not for " + address.host() + ", but for " + names);
+        } catch (SSLPeerUnverifiedException none) {
+            return Failure.tls("it shows no certificate");
+        }
+    }
+
+    @Override
+    public void close() {
+        secrets.close();
+    }
+}

@@ -1,0 +1,8 @@
+package io.reactorraft.client;
+
+/**
+ * A key with its value.
+ *
+ * @param revision of the key's last change
+ */
+public record KeyValue<V>(String key, V value, long revision) {}

@@ -1,0 +1,66 @@
+package io.reactorraft.client;
+
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * The key-value store of the servers. A key has 1 to 1,024 bytes of UTF-8, and no segment between slashes is empty, {@code .} or {@code
+ * ..}. A value has at most 1 MiB. Thread-safe.
+ *
+ * <p>Each subscription to a write is applied at most once, however often the client sends it. Writes that run at the same time have no
+ * order. Errors: as {@link RaftClient} says; {@link RaftException.Rejected} for a wrong key, a full store, or a token without the right; an
+ * {@link IllegalStateException} that names the key if the codec cannot decode a value.
+ */
+public interface Keys<V> {
+    /** The revision of a key that has no value. */
+    long ABSENT = 0;
+
+    /** The value of the key; empty if it has none. Reflects everything that was acknowledged before. */
+    default Mono<KeyValue<V>> get(String key) {
+        return get(key, Consistency.LINEARIZABLE);
+    }
+
+    /** As {@link #get(String)}, with the given consistency. */
+    Mono<KeyValue<V>> get(String key, Consistency consistency);
+
+    /** Sets the value of the key, and answers the revision of this change. */
+    Mono<Long> put(String key, V value);
+
+    /**
+     * Sets the value only if the key's last change has this revision.
+     *
+     * @param revision {@link #ABSENT}: only if the key has no value
+     */
+    Mono<Written> putIf(String key, V value, long revision);
+
+    /** Deletes the key, and answers whether it had a value. */
+    Mono<Boolean> delete(String key);
+
+    /** Deletes the key only if its last change has this revision, which is above 0. */
+    Mono<Written> deleteIf(String key, long revision);
+
+    /** The store's revision. It is at least that of every write that was acknowledged before. */
+    Mono<Long> revision();
+
+    /**
+     * The keys that begin with the prefix, in the order of their bytes, all at one revision. The client fetches a page when the subscriber
+     * needs it. Fails with {@link RevisionUnavailableException} if the subscriber is so slow that the servers forget that revision.
+     */
+    Flux<KeyValue<V>> range(String prefix);
+
+    /** As {@link #range(String)}, as the keys were at this revision. */
+    Flux<KeyValue<V>> range(String prefix, long revision);
+
+    /** As {@link #watch(String, long)}, from the moment at which a server gets the request. */
+    Flux<Change<V>> watch(String prefix);
+
+    /**
+     * Each change of a key that begins with the prefix, once and in order. The watch outlasts every outage, and goes on where it was. It
+     * completes when the client is closed. It fails with {@link RevisionUnavailableException} if the servers have forgotten the next change.
+     *
+     * @param from the first revision to report, above 0
+     */
+    Flux<Change<V>> watch(String prefix, long from);
+}

@@ -1,0 +1,21 @@
+package io.reactorraft.client;
+
+import java.net.InetSocketAddress;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/** How a client reaches servers. Its publishers fail with a {@link Failure} alone. */
+interface Network {
+
+    /** The thread of the sockets, on which the client also keeps its state and its timers. */
+    Scheduler loop();
+
+    /** The addresses that the name of a host stands for. */
+    Flux<InetSocketAddress> resolve(ServerAddress address);
+
+    /** Has sent the setup of RSocket, and heard nothing yet. */
+    Mono<Connection> connect(ServerAddress address, InetSocketAddress target);
+
+    void close();
+}

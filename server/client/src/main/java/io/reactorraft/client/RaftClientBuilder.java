@@ -1,0 +1,170 @@
+package io.reactorraft.client;
+
+import io.reactorraft.coordination.RemoteCoordination;
+import io.reactorraft.rsocket.Reloaded;
+import io.reactorraft.rsocket.TlsManagers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the settings of a {@link RaftClient}. A wrong value throws an {@link IllegalArgumentException}. Not thread-safe. */
+public final class RaftClientBuilder {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Servers refuse a keepalive more often than every 100 ms, and a client sends three in this time. */
+    private static final Duration MIN_SILENCE_TIMEOUT = Duration.ofMillis(300);
+
+    private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
+
+    /** A silent server must be replaced well before the session is lost. */
+    private static final int SILENCES_IN_A_SESSION = 5;
+
+    /** Characters of a namespace, and of an id. */
+    private static final int MAX_NAME = 128;
+
+    private final List<ServerAddress> addresses;
+    private String namespace = "default";
+    private @Nullable String id;
+    private Duration sessionTime = RemoteCoordination.SESSION_TIME;
+    private Duration requestTimeout = REQUEST_TIMEOUT;
+    private @Nullable Duration silenceTimeout;
+    private Reloaded.@Nullable Source<String> token;
+    private ClientTls.@Nullable PemFiles files;
+    private @Nullable Supplier<TlsManagers> managers;
+
+    RaftClientBuilder(Collection<String> addresses) {
+        this.addresses = ServerAddress.parseAll(addresses);
+    }
+
+    /** Keeps this application's locks, leaderships, maps, instances and jobs apart from those of others. Default: {@code default}. */
+    public RaftClientBuilder namespace(String name) {
+        namespace = requireName("the namespace", name);
+        return this;
+    }
+
+    /** Tells this instance from the others of its namespace. Default: the variable {@code HOSTNAME}, and a random suffix. */
+    public RaftClientBuilder id(String name) {
+        id = requireName("the id", name);
+        return this;
+    }
+
+    /** Time without a heartbeat until the servers free what this client holds: 5 s to 10 min. Default: 15 s. */
+    public RaftClientBuilder sessionTime(Duration time) {
+        sessionTime = RemoteCoordination.requireSessionTime(time);
+        return this;
+    }
+
+    /** How long a request is tried, on all servers together. Default: 10 s. */
+    public RaftClientBuilder requestTimeout(Duration time) {
+        requestTimeout = requireTime("the request timeout", time, Duration.ofMillis(1));
+        return this;
+    }
+
+    /** A server that is silent for so long is replaced by another. Default: 3 s, or a fifth of the session time if that is less. */
+    public RaftClientBuilder silenceTimeout(Duration time) {
+        silenceTimeout = requireTime("the silence timeout", time, MIN_SILENCE_TIMEOUT);
+        return this;
+    }
+
+    /** Shows the token in the first line of this file. The file may be replaced while the client runs. */
+    public RaftClientBuilder tokenFile(Path file) {
+        token = ClientToken.of(file);
+        return this;
+    }
+
+    /** Shows the token of this supplier. The supplier is asked once a second, on a thread that may block. */
+    public RaftClientBuilder token(Supplier<String> supplier) {
+        token = ClientToken.of(supplier);
+        return this;
+    }
+
+    /** Speaks TLS. Without {@link #trust}, the client trusts the authorities that Java knows. */
+    public RaftClientBuilder tls() {
+        files = files();
+        return this;
+    }
+
+    /**
+     * Speaks TLS with keys and authorities from memory, instead of files. The supplier is asked once a second, on a thread that may block.
+     * It answers the same object until there are new keys or certificates.
+     */
+    public RaftClientBuilder tls(Supplier<TlsManagers> supplier) {
+        managers = supplier;
+        return this;
+    }
+
+    /** Speaks TLS, and trusts the authorities in this PEM file alone. The file may be replaced while the client runs. */
+    public RaftClientBuilder trust(Path authorities) {
+        files = files().trusting(authorities);
+        return this;
+    }
+
+    /** Speaks TLS, and shows the certificate in these PEM files. The files may be replaced while the client runs. */
+    public RaftClientBuilder certificate(Path certificate, Path key) {
+        return certificate(certificate, key, null);
+    }
+
+    /**
+     * As {@link #certificate(Path, Path)}, for an encrypted key.
+     *
+     * @param keyPassword a file whose first line is the password; null: the key is not encrypted
+     */
+    public RaftClientBuilder certificate(Path certificate, Path key, @Nullable Path keyPassword) {
+        files = files().showing(certificate, key, keyPassword);
+        return this;
+    }
+
+    /** Makes the client, which reads its files and connects when it is first used. */
+    public RaftClient build() {
+        if (managers != null && files != null && !files.equals(ClientTls.PemFiles.NONE)) {
+            throw new IllegalArgumentException("TLS has both files and TlsManagers: give only one of the two");
+        }
+        Secrets secrets = new Secrets(managers == null ? files : ClientTls.of(managers), token);
+        Settings settings = settings();
+        return new WiredClient(new Dialler(secrets, settings.silenceTimeout()), settings);
+    }
+
+    Settings settings() {
+        Duration usualSilence = Collections.min(List.of(SILENCE_TIMEOUT, sessionTime.dividedBy(SILENCES_IN_A_SESSION)));
+        return new Settings(
+                addresses,
+                namespace,
+                id == null ? randomId() : id,
+                sessionTime,
+                requestTimeout,
+                Objects.requireNonNullElse(silenceTimeout, usualSilence));
+    }
+
+    private ClientTls.PemFiles files() {
+        return Objects.requireNonNullElse(files, ClientTls.PemFiles.NONE);
+    }
+
+    /** Asking the system for the name of the host may block. */
+    private static String randomId() {
+        String host = Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
+        return (host.isBlank() ? "client" : host)
+                + "-%08x".formatted(ThreadLocalRandom.current().nextInt());
+    }
+
+    private static String requireName(String what, String name) {
+        if (name.isBlank() || name.length() > MAX_NAME) {
+            throw new IllegalArgumentException(
+                    what + " has 1 to " + MAX_NAME + " characters and is not blank, got '" + name + "'");
+        }
+        return name.strip();
+    }
+
+    private static Duration requireTime(String what, Duration time, Duration least) {
+        if (time.compareTo(least) < 0 || time.compareTo(MAX_TIMEOUT) > 0) {
+            throw new IllegalArgumentException(what + " must be " + least.toMillis() + " ms to 1 h, got " + time);
+        }
+        return time;
+    }
+}

@@ -1,0 +1,146 @@
+package io.reactorraft.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.reactorraft.Consistency;
+import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.backend.MapStore;
+import io.reactorraft.coordination.proto.Answer;
+import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.Listening;
+import io.reactorraft.coordination.proto.Proposal;
+import io.reactorraft.coordination.proto.Query;
+import io.reactorraft.coordination.proto.Question;
+import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.coordination.proto.SessionNews;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The coordination's state on the servers, within one namespace. */
+final class RemoteBackend implements Backend {
+    private static final int SECRET_BYTES = 16;
+
+    private final String id;
+    private final Namespace namespace;
+    private final Connections connections;
+    private final Calls calls;
+    private final MapStore maps;
+
+    /** Ties the sessions to this client, also without tokens and across their renewal. */
+    private final ByteString secret = ByteString.copyFrom(Entropy.bytes(SECRET_BYTES));
+
+    private final List<Supplier<Mono<Void>>> lastWork = new CopyOnWriteArrayList<>();
+
+    RemoteBackend(String id, Namespace namespace, Connections connections, Calls calls, MapStore maps) {
+        this.id = id;
+        this.namespace = namespace;
+        this.connections = connections;
+        this.calls = calls;
+        this.maps = maps;
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    /** Also if the servers refuse the client: whoever asks for a lock is then told why. */
+    @Override
+    public Mono<Void> ready() {
+        return connections.current().onErrorComplete().then();
+    }
+
+    @Override
+    public Mono<Void> ended() {
+        return connections.closed();
+    }
+
+    @Override
+    public void beforeStop(Supplier<Mono<Void>> work) {
+        lastWork.add(work);
+    }
+
+    /** Does what must come before the connection is closed. Never fails. */
+    Mono<Void> stop() {
+        return Flux.fromIterable(lastWork)
+                .flatMap(work -> work.get().onErrorComplete())
+                .then();
+    }
+
+    @Override
+    public Mono<Result> propose(Command command) {
+        byte[] proposal = Proposal.newBuilder()
+                .setCommand(namespace.qualify(command))
+                .setSecret(secret)
+                .build()
+                .toByteArray();
+        return calls.atOnce(
+                Call.Effect.REPEATABLE,
+                (connection, call) -> upgraded(connection)
+                        .then(call.sending(connection.request("coordination.propose", proposal)))
+                        .map(bytes -> parse(Result.parser(), bytes)));
+    }
+
+    @Override
+    public Mono<Answer> ask(Query query, Consistency consistency) {
+        byte[] question = Question.newBuilder()
+                .setQuery(namespace.qualify(query).toByteString())
+                .setConsistency(consistency.name().toLowerCase(Locale.ROOT))
+                .build()
+                .toByteArray();
+        Function<Connection, Mono<Answer>> attempt = connection -> upgraded(connection)
+                .then(connection.request("coordination.ask", question))
+                .map(this::answer);
+        return query.hasSession() // a part of each heartbeat
+                ? calls.atOnce(Call.Effect.READ, (connection, call) -> attempt.apply(connection))
+                : calls.read(attempt);
+    }
+
+    @Override
+    public Flux<Answer> follow(Query query) {
+        return stream("coordination.follow", namespace.qualify(query).toByteArray(), this::answer)
+                .distinctUntilChanged()
+                .onBackpressureLatest();
+    }
+
+    @Override
+    public Flux<SessionNews> news(long session) {
+        Listening listening =
+                Listening.newBuilder().setSession(session).setSecret(secret).build();
+        return stream("coordination.news", listening.toByteArray(), bytes -> parse(SessionNews.parser(), bytes));
+    }
+
+    private <T> Flux<T> stream(String route, byte[] request, Function<byte[], T> reading) {
+        return calls.stream(connection ->
+                upgraded(connection).thenMany(connection.stream(route, request)).map(reading));
+    }
+
+    @Override
+    public MapStore maps() {
+        return maps;
+    }
+
+    private static Mono<Void> upgraded(Connection connection) {
+        return connection.isEarlierRelease()
+                ? Mono.error(Failure.needsUpgrade("locks, leaderships, instances and jobs", connection.address()))
+                : Mono.empty();
+    }
+
+    private Answer answer(byte[] bytes) {
+        return namespace.strip(parse(Answer.parser(), bytes));
+    }
+
+    private static <T> T parse(Parser<T> parser, byte[] bytes) {
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException unreadable) {
+            throw Failure.garbled(String.valueOf(unreadable.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package io.reactorraft.client;
+
+import java.time.Duration;
+import java.util.List;
+
+/** What {@link RaftClientBuilder} has collected, with its defaults. */
+record Settings(
+        List<ServerAddress> addresses,
+        String namespace,
+        String id,
+        Duration sessionTime,
+        Duration requestTimeout,
+        Duration silenceTimeout) {}

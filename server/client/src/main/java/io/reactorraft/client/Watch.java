@@ -1,0 +1,38 @@
+package io.reactorraft.client;
+
+import com.google.protobuf.ByteString;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.SynchronousSink;
+
+/** One subscription to the changes under a prefix. It knows the next revision, so each new stream begins where the last one ended. */
+final class Watch {
+    /** In place of the first revision: the server's next. */
+    static final long FROM_NOW_ON = 0;
+
+    private final String prefix;
+    private volatile long next;
+
+    Watch(String prefix, long from) {
+        this.prefix = prefix;
+        this.next = from;
+    }
+
+    /** The changes that this server tells. No queue may follow before the subscriber, or {@link #next} would pass unseen changes. */
+    Flux<Change<ByteString>> on(Connection connection) {
+        Document request = new Document().with("prefix", prefix).with("from", next == FROM_NOW_ON ? null : next);
+        return connection.stream("watch", request).handle(this::follow);
+    }
+
+    private void follow(Document event, SynchronousSink<Change<ByteString>> changes) {
+        String kind = event.text("event");
+        if (kind.equals("bookmark")) {
+            next = Math.max(next, event.number("revision") + 1);
+        } else if (kind.equals("lagged")) { // the stream completes next
+            next = Math.max(next, event.number("resume"));
+        } else if (kind.equals("put") || kind.equals("delete")) {
+            long revision = event.number("revision");
+            next = revision + 1;
+            changes.next(new Change<>(event.text("key"), kind.equals("put") ? event.bytes("value") : null, revision));
+        }
+    }
+}

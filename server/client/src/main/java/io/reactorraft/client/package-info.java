@@ -1,0 +1,20 @@
+/**
+ * A reactive client of {@code raft-server}, over RSocket. Begin with {@link io.reactorraft.client.RaftClient}. A semicolon separates public
+ * types from hidden classes. Each group uses only the groups below it.
+ *
+ * <pre>
+ *   the entry              RaftClient, RaftClientBuilder; WiredClient, Settings
+ *   the coordination       RemoteBackend, RemoteMaps, Namespace
+ *   keys                   Keys, KeyValue, Change, Written, RevisionUnavailableException; RemoteKeys, Watch, Writes, Writer
+ *   tries and their end    Calls, Call, Admission
+ *   which server           ClusterLeadership, ClientStatus; Connections, Search, KnownServers, ClusterView
+ *   one connection         Network, Dialler, FirstBytes, Connection, Failure, Document, ServerAddress
+ *   TLS and tokens         Secrets, ClientTls, ClientToken, Entropy
+ * </pre>
+ *
+ * <p>Each client stays on one thread of Netty, {@code raft-client-…}, which carries its socket and its timers. Publishers signal there.
+ */
+@NullMarked
+package io.reactorraft.client;
+
+import org.jspecify.annotations.NullMarked;

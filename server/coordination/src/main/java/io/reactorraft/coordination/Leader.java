@@ -1,0 +1,9 @@
+package io.reactorraft.coordination;
+
+/**
+ * Who has a named leadership.
+ *
+ * @param instance the id of the instance
+ * @param fence the {@link Grant#fence} of its leadership
+ */
+public record Leader(String instance, long fence) {}
