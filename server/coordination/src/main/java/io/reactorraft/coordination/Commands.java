@@ -4,13 +4,15 @@ import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Beat;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.End;
+import io.reactorraft.coordination.proto.Free;
+import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Silence;
 import io.reactorraft.coordination.serving.ClientSessions;
 
-/** Makes the commands of sessions, locks and leaderships. */
+/** Makes the commands of sessions, locks, leaderships and jobs. */
 final class Commands {
     /** No session ever counts so many heartbeats. */
     private static final long NO_BEAT = Long.MAX_VALUE;
@@ -101,6 +103,16 @@ final class Commands {
                         .setRequest(number)
                         .setKind(kind)
                         .setName(name))
+                .build();
+    }
+
+    static Command job(JobCommand command) {
+        return Command.newBuilder().setJob(command).build();
+    }
+
+    static Command free(String lock, long fence) {
+        return Command.newBuilder()
+                .setFree(Free.newBuilder().setName(lock).setFence(fence))
                 .build();
     }
 

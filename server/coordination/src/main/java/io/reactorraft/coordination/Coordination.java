@@ -3,11 +3,14 @@ package io.reactorraft.coordination;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
+import java.time.Duration;
 import java.util.Set;
+import java.util.function.Function;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /**
- * What the instances of one application agree on: locks, leaderships and a small shared map, kept by the Raft group of which each instance
+ * What the instances of one application agree on: locks, leaderships, jobs and a small shared map, kept by the Raft group of which each instance
  * is a member. Thread-safe.
  *
  * <pre>{@code
@@ -32,8 +35,17 @@ public interface Coordination {
      * @throws IllegalArgumentException if the node was built without {@link #state}
      */
     static Coordination of(RaftNode<?, ?> node) {
-        return new LocalCoordination(new PartGroup(node), Workers.start(node.id()), LocalCoordination.SESSION_TIME)
-                .start();
+        return of(node, LocalCoordination.SESSION_TIME);
+    }
+
+    /**
+     * The same, with another time for the session than 15 seconds.
+     *
+     * @param sessionTime without a heartbeat until this instance counts as dead: 1 s to 10 min. The instance gives up all that it has if
+     *     it is out of touch for four fifths of that time, so choose more than twice the longest election or pause
+     */
+    static Coordination of(RaftNode<?, ?> node, Duration sessionTime) {
+        return LocalCoordination.of(node, sessionTime);
     }
 
     /** The lock of this name, of up to 512 characters. It takes no room while nobody has it. */
@@ -51,4 +63,26 @@ public interface Coordination {
 
     /** The ids of the running instances, as this one sees them: now, then at each change. */
     Flux<Set<String>> instances();
+
+    /**
+     * Runs a job on one instance, at most once for each firing. Every instance subscribes to this, with the same job.
+     *
+     * <p>The owner claims each firing in the group before the work begins, and no firing begins beside an open run. The next owner makes
+     * up for a firing that was missed, and several become one. Nothing runs until {@link CoordinationAdmin#remembersJobs} is true.
+     *
+     * <p>The work begins on a thread of {@link reactor.core.scheduler.Schedulers#parallel()}. Its error is the outcome of the run, and the
+     * job goes on. The run is broken off if the work fails with a {@link java.util.concurrent.CancellationException}. It is cancelled and
+     * broken off if this instance loses its session, if the node stops, or if this Flux is cancelled: {@link Job#until} ends in order.
+     *
+     * @return what becomes of the firings that this instance owns. A subscriber without demand loses all but the latest 256 events.
+     *     Completes when the node stops. Fails if this instance runs a job of that id already, or if the schedule throws
+     */
+    default Flux<JobEvent> schedule(Job job, Function<? super Firing, ? extends Publisher<?>> work) {
+        return Flux.error(new UnsupportedOperationException(getClass().getName() + " does not run jobs"));
+    }
+
+    /** Lists jobs, locks and sessions for an operator, runs and pauses jobs, and frees locks. */
+    default CoordinationAdmin admin() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no lists of jobs and locks");
+    }
 }

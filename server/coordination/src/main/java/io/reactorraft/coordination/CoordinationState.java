@@ -16,6 +16,7 @@ import io.reactorraft.coordination.HeldNames.Request;
 import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.End;
+import io.reactorraft.coordination.proto.Free;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Put;
@@ -42,9 +43,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * What the instances of an application agree on: who runs, who has which lock and leadership, who waits for it, and the shared map.
+ * What the instances of an application agree on: who runs, who has which lock and leadership, who waits for it, the shared map, and the jobs.
  *
- * <p>Time plays no part in it. A session ends by a command, which names the last heartbeat that its proposer knew. If a later one has
+ * <p>Time plays no part in sessions. A session ends by a command, which names the last heartbeat that its proposer knew. If a later one has
  * come, nothing happens.
  *
  * <p>Whoever changes what a command does adds a version to {@link Rules}.
@@ -59,11 +60,12 @@ final class CoordinationState implements ServedState {
     private final HeldNames locks = new HeldNames(false, host);
     private final HeldNames leaderships = new HeldNames(true, host);
     private final RequestNumbers requestNumbers = new RequestNumbers(this::names);
+    private final JobMemory jobs = new JobMemory(host);
     private final CopyOnWriteArrayList<StateListener> listeners = new CopyOnWriteArrayList<>();
     private SortedTree entries = SortedTree.empty();
 
-    /** What both kinds of names need. */
-    private final class Host implements HeldNames.Host {
+    /** What the names and the jobs need. */
+    private final class Host implements HeldNames.Host, JobMemory.Host {
         private Instant now = Instant.EPOCH;
         private Rules rules = Rules.FIRST;
 
@@ -85,13 +87,35 @@ final class CoordinationState implements ServedState {
             return nextNumber();
         }
 
-        long nextNumber() {
+        @Override
+        public long nextNumber() {
             return numbers.next(now, rules);
         }
 
         @Override
         public void granted(Request request, long fence) {
             listeners.forEach(each -> each.granted(request, fence));
+        }
+
+        @Override
+        public void released(long fence) {
+            jobs.lockReleased(fence);
+        }
+
+        @Override
+        public long millis() {
+            return now.toEpochMilli();
+        }
+
+        @Override
+        public boolean isHeld(String lock, long fence) {
+            HeldNames.Holding held = locks.get(lock);
+            return held != null && held.fence() == fence;
+        }
+
+        @Override
+        public void jobChanged() {
+            changed();
         }
     }
 
@@ -107,6 +131,10 @@ final class CoordinationState implements ServedState {
     /** By their ids, in order. */
     Map<Long, OwnerSession> sessions() {
         return sessions;
+    }
+
+    JobMemory jobs() {
+        return jobs;
     }
 
     HeldNames names(Kind kind) {
@@ -180,6 +208,7 @@ final class CoordinationState implements ServedState {
     public Result apply(Committed<Command> entry) {
         host.now = entry.time();
         host.rules = Rules.of(entry.version());
+        jobs.beforeEntry();
         Command command = entry.command();
         return switch (command.getChangeCase()) {
             case OPEN -> open(command.getOpen());
@@ -188,6 +217,8 @@ final class CoordinationState implements ServedState {
             case ACQUIRE -> acquire(command.getAcquire());
             case RELEASE -> release(command.getRelease());
             case PUT -> put(command.getPut());
+            case JOB -> host.rules == Rules.FIRST ? Results.FIRST_RULES : jobs.apply(command.getJob());
+            case FREE -> host.rules == Rules.FIRST ? Results.FIRST_RULES : free(command.getFree());
             case CHANGE_NOT_SET -> throw unknown(command);
         };
     }
@@ -208,9 +239,10 @@ final class CoordinationState implements ServedState {
             throw new RaftException.Rejected("a session lasts " + Limits.MIN_SESSION_MILLIS + " to "
                     + Limits.MAX_SESSION_MILLIS + " ms without a heartbeat, got " + Integer.toUnsignedString(millis));
         }
-        if (sessions.size() >= Limits.MAX_SESSIONS) {
+        int most = host.rules == Rules.FIRST ? Limits.FIRST_MAX_SESSIONS : Limits.MAX_SESSIONS;
+        if (sessions.size() >= most) {
             throw new RaftException.Rejected(
-                    "the group has " + Limits.MAX_SESSIONS + " sessions, and takes no more until some have ended");
+                    "the group has " + most + " sessions, and takes no more until some have ended");
         }
         long id = host.nextNumber();
         long caller = host.rules == Rules.FIRST ? 0 : open.getCaller();
@@ -221,7 +253,28 @@ final class CoordinationState implements ServedState {
 
     private Result beat(long id) {
         OwnerSession session = sessions.get(id);
-        return session == null ? answer(Outcome.NO_SESSION, 0) : done(session.countBeat());
+        if (session == null || session.isRevoked()) {
+            return id == 0 ? Results.inForce(host.rules) : answer(Outcome.NO_SESSION, 0);
+        }
+        if (session.beat() >= JobMemory.BEATS_BEFORE_EXPIRY) {
+            jobs.expire();
+        }
+        return done(session.countBeat());
+    }
+
+    /** The lock stays held. The holder trusts its last confirmed heartbeat, so only the end of its session may pass the lock on. */
+    private Result free(Free free) {
+        HeldNames.Holding held = locks.get(free.getName());
+        OwnerSession session = held == null || held.fence() != free.getFence()
+                ? null
+                : sessions.get(held.owner().session());
+        if (session == null) {
+            return refused(Reason.OVER, host.rules);
+        }
+        session.revoke();
+        locks.stopWaiting(session.id());
+        leaderships.stopWaiting(session.id());
+        return done(session.id());
     }
 
     private Result end(End end) {
@@ -249,7 +302,7 @@ final class CoordinationState implements ServedState {
     private Result acquire(Acquire acquire) {
         requireLength("the name of a " + word(acquire.getKind()), acquire.getName());
         OwnerSession session = sessions.get(acquire.getSession());
-        if (session == null) {
+        if (session == null || session.isRevoked()) {
             return answer(Outcome.NO_SESSION, 0);
         }
         if (session.closed().contains(acquire.getRequest())) {
@@ -273,6 +326,7 @@ final class CoordinationState implements ServedState {
             listeners.forEach(each -> each.closed(request)); // it may still wait on another member
             return refused(Reason.TAKEN, host.rules);
         }
+        changed(acquire.getKind()); // the owner of a job may move it to this session
         return answer(Outcome.WAITING, 0);
     }
 
@@ -329,6 +383,9 @@ final class CoordinationState implements ServedState {
      */
     @Override
     public void begunAnew(int version) {
+        if (Rules.of(version) != Rules.FIRST && numbers.latest() != 0) {
+            jobs.beginAnew();
+        }
         numbers.leap();
         locks.clear();
         leaderships.clear();
@@ -336,6 +393,11 @@ final class CoordinationState implements ServedState {
         sessions.clear();
         listeners.forEach(each -> ended.forEach(each::ended));
         changed();
+    }
+
+    @Override
+    public void timeSetBack(Instant time) {
+        jobs.timeSetBack(time.toEpochMilli());
     }
 
     @Override
@@ -360,7 +422,14 @@ final class CoordinationState implements ServedState {
         sessions.clear();
         locks.clear();
         leaderships.clear();
+        jobs.clear();
         entries = SortedTree.empty();
+    }
+
+    /** Whoever chooses discovery accepts that this state is lost with the last instance. */
+    @Override
+    public boolean acceptsLoss() {
+        return true;
     }
 
     @Override
@@ -383,7 +452,7 @@ final class CoordinationState implements ServedState {
         return kind == Kind.LEADERSHIP ? "leadership" : "lock";
     }
 
-    private static void requireLength(String what, String text) {
+    static void requireLength(String what, String text) {
         if (text.isEmpty() || text.length() > Limits.MAX_NAME) {
             throw new RaftException.Rejected(
                     what + " has 1 to " + Limits.MAX_NAME + " characters, got " + text.length());

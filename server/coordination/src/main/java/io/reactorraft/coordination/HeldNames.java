@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * one, so nobody else has to wake up. A name that nobody holds takes no room.
  */
 final class HeldNames {
-    private final Map<String, Holding> holdings = new TreeMap<>(); // in an order that is the same on every replica
+    private final NavigableMap<String, Holding> holdings = new TreeMap<>(); // in the same order on every replica
     private final Map<Long, Integer> heldBySession = new HashMap<>();
     private final SessionRequests open = new SessionRequests();
     private final boolean spreads;
@@ -40,6 +41,9 @@ final class HeldNames {
 
         /** A request that had waited has its name now. */
         void granted(Request request, long fence);
+
+        /** The grant with this fence is over. */
+        void released(long fence);
     }
 
     /** A request for a name, numbered by its session. */
@@ -86,7 +90,7 @@ final class HeldNames {
     }
 
     /** Every name that is held, in order. */
-    Map<String, Holding> all() {
+    NavigableMap<String, Holding> all() {
         return holdings;
     }
 
@@ -125,6 +129,16 @@ final class HeldNames {
     boolean has(Request request, String name) {
         Holding held = holdings.get(name);
         return held != null && (held.owner.equals(request) || held.waiting.contains(request));
+    }
+
+    /** Whether a session waits for the name that holds at least two names fewer than the owner. A move then makes the spread more even. */
+    boolean isSurplus(String name) {
+        Holding held = holdings.get(name);
+        return held != null && held.waiting.stream().anyMatch(each -> heldBy(each) + 2 <= heldBy(held.owner));
+    }
+
+    private int heldBy(Request request) {
+        return heldBySession.getOrDefault(request.session, 0);
     }
 
     /** The fence if the request has the name now, or 0. Then it waits, unless it must not. */
@@ -229,6 +243,7 @@ final class HeldNames {
     }
 
     private void pass(Holding held) {
+        host.released(held.fence);
         requests--;
         open.remove(held.owner, held.name);
         heldBySession.computeIfPresent(held.owner.session, (session, count) -> count == 1 ? null : count - 1);
@@ -252,7 +267,7 @@ final class HeldNames {
         Request first = waiting.iterator().next();
         return spreads
                 ? waiting.stream() // of equals, min answers the first
-                        .min(Comparator.comparingInt(request -> heldBySession.getOrDefault(request.session, 0)))
+                        .min(Comparator.comparingInt(this::heldBy))
                         .orElse(first)
                 : first;
     }

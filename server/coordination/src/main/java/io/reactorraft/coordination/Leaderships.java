@@ -82,6 +82,12 @@ final class Leaderships {
                 .toList();
     }
 
+    /** Whether several runs of work share the leadership, so that none of them can give it up alone. */
+    synchronized boolean isShared(String name) {
+        Deque<Candidacy> all = candidacies.get(name);
+        return all != null && all.getLast().runs > 1;
+    }
+
     private synchronized @Nullable Claim latest(String name) {
         Deque<Candidacy> all = candidacies.get(name);
         return all == null ? null : all.getLast().claim;

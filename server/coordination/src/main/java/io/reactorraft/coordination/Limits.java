@@ -8,7 +8,16 @@ final class Limits {
     static final int MAX_NAME = ClientSessions.MAX_NAME;
 
     /** Processes that may use the coordination at a time. */
-    static final int MAX_SESSIONS = 1_000;
+    static final int MAX_SESSIONS = 10_000;
+
+    /** The same under {@link Rules#FIRST}. */
+    static final int FIRST_MAX_SESSIONS = 1_000;
+
+    /** Jobs that the group remembers. */
+    static final int MAX_JOBS = 10_000;
+
+    /** Characters of the description of a schedule, and of the error of a run. */
+    static final int MAX_JOB_TEXT = 256;
 
     /** Names held at a time, and requests that wait for one. */
     static final int MAX_REQUESTS = 200_000;

@@ -6,6 +6,8 @@ import io.reactorraft.coordination.backend.Backend;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /** The coordination as one process sees it: its session, and all that asks for something. */
@@ -22,6 +24,7 @@ final class LocalCoordination implements Coordination {
     private final ThreadHolds threads;
     private final Leaderships leaderships;
     private final UpdateQueues updates;
+    private final Jobs jobs;
 
     /** On a replica of this process. */
     LocalCoordination(Group group, Workers workers, Duration sessionTime) {
@@ -35,6 +38,7 @@ final class LocalCoordination implements Coordination {
         this.threads = new ThreadHolds(owner);
         this.leaderships = new Leaderships(owner, workers);
         this.updates = new UpdateQueues(workers.signals(), UpdateQueues.MAX_UPDATES);
+        this.jobs = new Jobs(backend, owner, leaderships, workers);
     }
 
     /** As {@link Coordination#of}. */
@@ -80,6 +84,16 @@ final class LocalCoordination implements Coordination {
                 .publishOn(workers.signals(), 1)
                 .<Set<String>>map(answer -> new TreeSet<>(answer.getInstancesList()))
                 .distinctUntilChanged();
+    }
+
+    @Override
+    public Flux<JobEvent> schedule(Job job, Function<? super Firing, ? extends Publisher<?>> work) {
+        return jobs.schedule(job, work);
+    }
+
+    @Override
+    public CoordinationAdmin admin() {
+        return new BackendAdmin(backend, workers);
     }
 
     private static String requireName(String name) {

@@ -10,6 +10,7 @@ final class OwnerSession {
     private final long caller;
     private long beat;
     private int silentMillis;
+    private boolean revoked;
 
     OwnerSession(long id, String instance, int millis, boolean client, long beat) {
         this(id, instance, millis, client, beat, 0);
@@ -56,6 +57,15 @@ final class OwnerSession {
 
     void noteSilence(int millisSinceBeat) {
         silentMillis = Math.max(silentMillis, millisSinceBeat);
+    }
+
+    /** Whether an operator has freed a lock of the session. No heartbeat counts any more. */
+    boolean isRevoked() {
+        return revoked;
+    }
+
+    void revoke() {
+        revoked = true;
     }
 
     /** How many heartbeats have come. */

@@ -15,11 +15,13 @@ import reactor.core.publisher.Mono;
 final class PartGroup implements Group {
     private final RaftNode<?, ?> node;
     private final RaftPart<CoordinationState, Command, Result> part;
+    private final RulesGate gate;
 
     /** @throws IllegalArgumentException if the node was built without the coordination */
     PartGroup(RaftNode<?, ?> node) {
         this.node = node;
         this.part = node.part(CoordinationState.class);
+        this.gate = new RulesGate(command -> part.propose(command).map(Applied::result));
     }
 
     @Override
@@ -49,7 +51,7 @@ final class PartGroup implements Group {
 
     @Override
     public Mono<Result> propose(Command command) {
-        return part.propose(command).map(Applied::result);
+        return gate.propose(command);
     }
 
     @Override

@@ -5,7 +5,9 @@ import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.HolderQuery;
 import io.reactorraft.coordination.proto.InstancesQuery;
 import io.reactorraft.coordination.proto.Kind;
+import io.reactorraft.coordination.proto.ListQuery;
 import io.reactorraft.coordination.proto.Query;
+import io.reactorraft.coordination.proto.StoredJob;
 import java.util.List;
 
 /** Makes queries, and answers them from the state, on the apply thread. */
@@ -31,7 +33,9 @@ final class Queries {
 
     /** A client of a later version may ask for more than this version knows. */
     static boolean isKnown(Query query) {
-        return query.getUnknownFields().asMap().isEmpty() && query.getHolder().getKind() != Kind.UNRECOGNIZED;
+        return query.getUnknownFields().asMap().isEmpty()
+                && query.getHolder().getKind() != Kind.UNRECOGNIZED
+                && query.getList().getSubject() != ListQuery.Subject.UNRECOGNIZED;
     }
 
     static RaftException unknown() {
@@ -48,6 +52,18 @@ final class Queries {
             case HOLDER -> holder(state, query.getHolder());
             case INSTANCES ->
                 answer.addAllInstances(instances(state, query.getInstances())).build();
+            case JOB ->
+                answer.setJobRevision(state.jobs()
+                                .all()
+                                .getOrDefault(query.getJob(), StoredJob.getDefaultInstance())
+                                .getRevision())
+                        .build();
+            case SURPLUS ->
+                answer.setSurplus(state.names(Kind.LEADERSHIP).isSurplus(query.getSurplus()))
+                        .build();
+            case LIST ->
+                new Listings(state, query.getList().getPrefix())
+                        .of(query.getList().getSubject());
             case SUBJECT_NOT_SET -> answer.build();
         };
     }

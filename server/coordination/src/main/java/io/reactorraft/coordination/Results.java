@@ -6,7 +6,17 @@ import io.reactorraft.coordination.proto.Result.Reason;
 
 /** Makes the results of commands. */
 final class Results {
+    /** For a command that needs version 2, while version 1 is in force. */
+    static final Result FIRST_RULES =
+            answer(Outcome.REFUSED, 0).toBuilder().setRules(1).build();
+
     private Results() {}
+
+    /** For a heartbeat of session 0, which asks for the version of the rules. Version 1 does not tell. */
+    static Result inForce(Rules rules) {
+        Result none = answer(Outcome.NO_SESSION, 0);
+        return rules == Rules.FIRST ? none : none.toBuilder().setRules(2).build();
+    }
 
     static Result done(long number) {
         return answer(Outcome.DONE, number);

@@ -21,6 +21,8 @@ enum Rules {
      *   <li>Held names count against {@link Limits#MAX_NAME_BYTES}.
      *   <li>After a new beginning, the counter does not get ahead of the clock.
      *   <li>A session keeps its caller, and how long it has been silent.
+     *   <li>The group takes {@link Limits#MAX_SESSIONS} sessions.
+     *   <li>The group remembers jobs, and an operator can free a lock.
      * </ul>
      */
     SECOND;

@@ -29,7 +29,18 @@ final class StateHash {
             digest.add(state.names(kind).all().size());
             state.names(kind).all().forEach((name, holding) -> add(digest, name, holding));
         }
-        return digest.add(state.entries().hash()).value();
+        digest.add(state.entries().hash());
+        add(digest, state.jobs());
+        return digest.value();
+    }
+
+    /** Adds nothing under version 1. */
+    private static void add(Digest digest, JobMemory jobs) {
+        if (jobs.since() != 0 || jobs.beginsAnew()) {
+            digest.add(jobs.since()).add(jobs.beginsAnew() ? 1 : 0);
+        }
+        // The messages have no maps and no unknown fields, so their bytes are the same everywhere.
+        jobs.all().values().forEach(job -> digest.add(job.toByteString()));
     }
 
     private static void add(Digest digest, OwnerSession session) {
@@ -43,6 +54,9 @@ final class StateHash {
         closed.forEach(digest::add);
         if (session.caller() != 0 || session.silentMillis() != 0) { // never under version 1
             digest.add(session.caller()).add(session.silentMillis());
+        }
+        if (session.isRevoked()) { // as well
+            digest.add(1);
         }
     }
 

@@ -37,12 +37,14 @@ final class StateReader {
                         + ": run the version of the other members");
             }
             state.numbers().restore(header.getNumber(), header.getLeaps());
+            state.jobs().restore(header.getJobsSince(), header.getJobsBeginAnew());
         }
         part.getSessionsList().forEach(this::add);
         part.getHoldingsList().forEach(this::add);
         part.getEntriesList()
                 .forEach(stored ->
                         state.setEntry(stored.getKeyBytes(), new Versioned(stored.getValue(), stored.getRevision())));
+        part.getJobsList().forEach(state.jobs()::restore);
         sessions += part.getSessionsCount();
         holdings += part.getHoldingsCount();
         entries += part.getEntriesCount();
@@ -56,6 +58,10 @@ final class StateReader {
                     + header.getEntries()
                     + " entries, and has " + sessions + ", " + holdings + " and " + entries);
         }
+        if (state.jobs().all().size() != header.getJobs()) {
+            throw new IllegalStateException("the snapshot of the coordination is damaged: it should have "
+                    + header.getJobs() + " jobs, and has " + state.jobs().all().size());
+        }
     }
 
     private void add(StoredSession stored) {
@@ -67,6 +73,9 @@ final class StateReader {
                 stored.getBeat(),
                 stored.getCaller());
         session.noteSilence(stored.getSilentMillis());
+        if (stored.getRevoked()) {
+            session.revoke();
+        }
         session.closed().restore(stored.getClosedList());
         state.sessions().put(session.id(), session);
     }

@@ -9,6 +9,7 @@ import io.reactorraft.coordination.proto.SnapshotHeader;
 import io.reactorraft.coordination.proto.SnapshotPart;
 import io.reactorraft.coordination.proto.StoredEntry;
 import io.reactorraft.coordination.proto.StoredHolding;
+import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.coordination.proto.StoredSession;
 import io.reactorraft.coordination.store.StoreView;
 import java.nio.ByteBuffer;
@@ -40,12 +41,16 @@ final class StateWriter {
                 .setSessions(state.sessions().size())
                 .setHoldings(state.names(Kind.LOCK).all().size()
                         + state.names(Kind.LEADERSHIP).all().size())
-                .setEntries(state.entries().size()));
+                .setEntries(state.entries().size())
+                .setJobs(state.jobs().all().size())
+                .setJobsSince(state.jobs().since())
+                .setJobsBeginAnew(state.jobs().beginsAnew()));
         state.sessions().values().forEach(this::add);
         for (Kind kind : List.of(Kind.LOCK, Kind.LEADERSHIP)) {
             state.names(kind).all().forEach((name, holding) -> add(kind, name, holding));
         }
         state.entries().under(ByteString.EMPTY).forEach(this::add);
+        state.jobs().all().values().forEach(this::add);
         flush();
         return buffers;
     }
@@ -59,6 +64,7 @@ final class StateWriter {
                 .setClient(session.client())
                 .setCaller(session.caller())
                 .setSilentMillis(session.silentMillis())
+                .setRevoked(session.isRevoked())
                 .addAllClosed(session.closed().ranges())
                 .build();
         part.addSessions(stored);
@@ -87,6 +93,11 @@ final class StateWriter {
                 .build();
         part.addEntries(stored);
         count(stored);
+    }
+
+    private void add(StoredJob job) {
+        part.addJobs(job);
+        count(job);
     }
 
     private void count(MessageLite record) {

@@ -223,7 +223,7 @@ class CoordinationStateTest {
 
     @Test
     void takesSoManySessions() {
-        for (int i = 0; i < Limits.MAX_SESSIONS; i++) {
+        for (int i = 0; i < Limits.FIRST_MAX_SESSIONS; i++) {
             open("instance " + i);
         }
         assertRejected(Commands.open("one more", 15_000), "the group has 1000 sessions");

@@ -23,7 +23,7 @@ final class ModelGroup {
     /** Without an answer, nobody waits for longer. */
     static final Duration REQUEST_TIMEOUT = Duration.ofMillis(800);
 
-    private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
+    static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
     private final ManualScheduler time = new ManualScheduler();
     private final SplittableRandom random;
@@ -132,6 +132,12 @@ final class ModelGroup {
         log.clear();
         logMillis += 20_000; // that takes longer than clocks are wrong
         loseLeader();
+    }
+
+    /** The same, and the log's time is that of the next leader's clock, which may be behind that of the lost entries. */
+    void beginAnewByTheClock(List<ByteBuffer> backup) {
+        beginAnew(backup);
+        logMillis = 0;
     }
 
     void send(ModelMember from, Command command, Sinks.One<Result> answer) {

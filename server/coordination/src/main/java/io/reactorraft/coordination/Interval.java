@@ -1,0 +1,36 @@
+package io.reactorraft.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * A schedule that counts from the group's last run, and not from the calendar.
+ *
+ * @param fromEnd whether the length counts from the end of a run; else from its scheduled time
+ */
+record Interval(Duration length, Duration initialDelay, boolean fromEnd) implements Schedule {
+    /** Sums of times cannot overflow. */
+    private static final Duration LONGEST = Duration.ofDays(1_000 * 365L);
+
+    Interval {
+        if (length.compareTo(Duration.ofMillis(1)) < 0) {
+            throw new IllegalArgumentException("a fixed delay or rate is at least 1 ms, got " + length);
+        }
+        if (initialDelay.isNegative()) {
+            throw new IllegalArgumentException("an initial delay cannot be negative, got " + initialDelay);
+        }
+        // Long.MAX_VALUE is a common way to say "never again".
+        length = length.compareTo(LONGEST) > 0 ? LONGEST : length;
+        initialDelay = initialDelay.compareTo(LONGEST) > 0 ? LONGEST : initialDelay;
+    }
+
+    @Override
+    public Instant next(Instant after) {
+        return after.plusMillis(length.toMillis());
+    }
+
+    @Override
+    public String description() {
+        return (fromEnd ? "fixed delay of " : "fixed rate of ") + length;
+    }
+}
