@@ -30,5 +30,10 @@
       <artifactId>reactor-raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
