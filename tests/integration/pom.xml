@@ -30,6 +30,10 @@
       <artifactId>reactor-raft-testkit</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -182,6 +182,11 @@ final class GroupSessions implements ClientSessions {
                 state -> holder(state, state.names(Commands.kind(kind)).get(name)));
     }
 
+    @Override
+    public Mono<Holder> holderOfRun(String job) {
+        return holder(Kind.LOCK, JobMemory.lockOf(job));
+    }
+
     private static @Nullable Holder holder(CoordinationState state, HeldNames.@Nullable Holding held) {
         if (held == null) {
             return null;

@@ -77,7 +77,7 @@ final class StateLists implements SessionLists {
 
     @Override
     public int maxSessions(int version) {
-        return Limits.MAX_SESSIONS;
+        return Rules.of(version) == Rules.FIRST ? Limits.FIRST_MAX_SESSIONS : Limits.MAX_SESSIONS;
     }
 
     @Override

@@ -66,6 +66,9 @@ public interface ClientSessions {
     /** Who has the name; empty: nobody. */
     Mono<Holder> holder(Kind kind, String name);
 
+    /** Who has the lock under which a run of this job begins and ends; empty: nobody. */
+    Mono<Holder> holderOfRun(String job);
+
     /** All sessions, and all names that are held. */
     SessionLists lists();
 

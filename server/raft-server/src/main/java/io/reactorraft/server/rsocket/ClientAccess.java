@@ -40,6 +40,11 @@ record ClientAccess(
         return door.admit(claim(token), needed, route);
     }
 
+    /** The same for what may cost another client its lock. The log names the sender. */
+    void requireAdministrator(String what, @Nullable String token) {
+        PortAccess.changed(require(what, Role.ADMIN, token), claim(token), what, "requested");
+    }
+
     /** Fails once the sender of this request, a stream, may read no more. */
     Mono<Void> dismissal(String route, @Nullable String token) {
         return door.dismissal(claim(token), Role.READ, route);

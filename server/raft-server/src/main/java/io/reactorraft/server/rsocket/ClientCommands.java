@@ -2,10 +2,12 @@ package io.reactorraft.server.rsocket;
 
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.End;
+import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.server.api.Problem;
+import io.reactorraft.server.api.Problems;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
 
@@ -30,6 +32,8 @@ record ClientCommands(ClientSessions sessions, SessionSecret secret) {
                         command.getRelease().getName(), command.getRelease().getRequest());
                 yield ofSession(command.getRelease().getSession(), command);
             }
+            case JOB -> ofJob(command);
+            case FREE -> sessions.backend().propose(command); // its route has asked for the role admin
             default -> throw Problem.invalid("command", "is none that a client may propose");
         };
     }
@@ -58,6 +62,24 @@ record ClientCommands(ClientSessions sessions, SessionSecret secret) {
         if (number < 1) {
             throw Problem.invalid("request", "requests are numbered from 1 on");
         }
+    }
+
+    /**
+     * A job is shared as a name is, but a run belongs to the session that holds the run's lock. The state refuses a run whose fence is not
+     * that lock's.
+     */
+    private Mono<Result> ofJob(Command command) {
+        JobCommand job = command.getJob();
+        if (!job.hasBegin() && !job.hasFinish()) {
+            return sessions.backend().propose(command);
+        }
+        long fence =
+                job.hasBegin() ? job.getBegin().getFence() : job.getFinish().getFence();
+        return sessions.holderOfRun(job.getId())
+                .onErrorMap(error -> Problems.of(error, false))
+                .filter(holder -> holder.fence() == fence)
+                .flatMap(holder -> secret.owns(sessions, holder.owner().session()))
+                .then(Mono.defer(() -> sessions.backend().propose(command)));
     }
 
     /** A session that does not exist gets no entry in the log: another client may have opened it by then. */

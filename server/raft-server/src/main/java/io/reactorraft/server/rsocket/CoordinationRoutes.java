@@ -3,12 +3,14 @@ package io.reactorraft.server.rsocket;
 import com.google.protobuf.Message;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Listening;
 import io.reactorraft.coordination.proto.Proposal;
 import io.reactorraft.coordination.proto.Query;
 import io.reactorraft.coordination.proto.Question;
 import io.reactorraft.coordination.proto.SessionNews;
 import io.reactorraft.coordination.serving.ClientSessions;
+import io.reactorraft.server.SettingText;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.Operations;
@@ -54,7 +56,14 @@ record CoordinationRoutes(Readiness gate, Duration timeout, Routes.Client client
     private Mono<byte[]> propose(Call call) {
         Proposal proposal = ClientMessages.read(Proposal.parser(), call.data());
         SessionSecret secret = SessionSecret.of(proposal.getSecret());
-        return single("the change", sessions -> new ClientCommands(sessions, secret).propose(proposal.getCommand()));
+        Command command = proposal.getCommand();
+        if (command.hasFree()) {
+            String lock = SettingText.excerpt(command.getFree().getName(), ClientSessions.MAX_NAME);
+            client.access()
+                    .requireAdministrator(
+                            "freeing the lock '" + lock + "'", call.metadata().token());
+        }
+        return single("the change", sessions -> new ClientCommands(sessions, secret).propose(command));
     }
 
     private Mono<byte[]> ask(Call call) {

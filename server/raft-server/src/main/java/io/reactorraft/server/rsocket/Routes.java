@@ -2,7 +2,6 @@ package io.reactorraft.server.rsocket;
 
 import io.netty.buffer.ByteBufUtil;
 import io.reactorraft.server.SettingText;
-import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
@@ -59,8 +58,7 @@ final class Routes implements RSocket {
             }
             Metadata metadata = client.metadata().read(payload.sliceMetadata());
             Route route = routes.get(metadata.route());
-            Caller caller = client.access()
-                    .require(metadata.route(), route == null ? Role.READ : route.role(), metadata.token());
+            client.access().require(metadata.route(), route == null ? Role.READ : route.role(), metadata.token());
             client.connection().setStranger(false);
             if (route == null) {
                 throw Problem.of(
@@ -68,7 +66,7 @@ final class Routes implements RSocket {
                         "there is no route '" + SettingText.excerpt(metadata.route(), MAX_SHOWN) + "': "
                                 + String.join(", ", routes.keySet()));
             }
-            return new Call(route, metadata, caller, ByteBufUtil.getBytes(payload.data()));
+            return new Call(route, metadata, ByteBufUtil.getBytes(payload.data()));
         } finally {
             payload.release();
         }

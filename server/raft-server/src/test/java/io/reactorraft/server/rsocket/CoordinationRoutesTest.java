@@ -19,8 +19,12 @@ import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.Beat;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.End;
+import io.reactorraft.coordination.proto.Free;
 import io.reactorraft.coordination.proto.HolderQuery;
 import io.reactorraft.coordination.proto.InstancesQuery;
+import io.reactorraft.coordination.proto.JobBegin;
+import io.reactorraft.coordination.proto.JobCommand;
+import io.reactorraft.coordination.proto.JobFinish;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Listening;
 import io.reactorraft.coordination.proto.Open;
@@ -156,6 +160,31 @@ class CoordinationRoutesTest {
         }
 
         assertThat(ask(HOLDER).getHolder()).isEqualTo("alice");
+    }
+
+    @Test
+    void onlyItsHolderBeginsAndEndsARunAndOnlyAnAdministratorFreesItsLock() {
+        long alice = open("alice", ALICE);
+        Acquire.Builder lock =
+                acquire(alice).getAcquire().toBuilder().setKind(Kind.LOCK).setName("report (run)");
+        long fence =
+                propose(Command.newBuilder().setAcquire(lock).build(), ALICE).getNumber();
+        for (JobCommand.Builder run : List.of(
+                JobCommand.newBuilder().setBegin(JobBegin.newBuilder().setFence(fence)),
+                JobCommand.newBuilder().setFinish(JobFinish.newBuilder().setFence(fence)))) {
+            Command command = Command.newBuilder().setJob(run.setId("report")).build();
+            refused(() -> propose(command, BOB), "forbidden");
+            assertThat(propose(command, ALICE).hasJob()).isTrue();
+        }
+
+        Command free = Command.newBuilder()
+                .setFree(Free.newBuilder().setName(lock.getName()).setFence(fence))
+                .build();
+        refused(() -> propose(free, BOB), "forbidden");
+        assertThat(propose(beat(alice), ALICE).getOutcome()).isEqualTo(Outcome.DONE);
+        token = "rules";
+        propose(free, BOB);
+        assertThat(propose(beat(alice), ALICE).getOutcome()).isEqualTo(Outcome.NO_SESSION);
     }
 
     @Test
