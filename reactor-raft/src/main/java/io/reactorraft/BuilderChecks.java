@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** What {@link RaftNodeBuilder} refuses, each with an {@link IllegalArgumentException} that says what to do. */
@@ -65,12 +66,18 @@ final class BuilderChecks {
 
     /** The only implementation on the class path of this library's own class loader. */
     static <S> S theOne(Class<S> service) {
-        List<S> found = new ArrayList<>();
-        ServiceLoader.load(service, RaftNodeBuilder.class.getClassLoader()).forEach(found::add);
+        return makerOf(service).get();
+    }
+
+    /** Makes objects of that implementation, and does not read the class path again. */
+    static <S> Supplier<S> makerOf(Class<S> service) {
+        List<ServiceLoader.Provider<S>> found =
+                ServiceLoader.load(service, RaftNodeBuilder.class.getClassLoader()).stream()
+                        .toList();
         if (found.size() == 1) {
             return found.get(0);
         }
-        String names = found.stream().map(each -> each.getClass().getName()).collect(Collectors.joining(", "));
+        String names = found.stream().map(each -> each.type().getName()).collect(Collectors.joining(", "));
         String setter = Character.toLowerCase(service.getSimpleName().charAt(0))
                 + service.getSimpleName().substring(1);
         throw new IllegalArgumentException(

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import static io.reactorraft.BuilderChecks.makerOf;
 import static io.reactorraft.BuilderChecks.refuse;
 import static io.reactorraft.BuilderChecks.requireName;
 import static io.reactorraft.BuilderChecks.theOne;
@@ -7,6 +8,10 @@ import static io.reactorraft.BuilderChecks.theOne;
 import io.reactorraft.internal.bootstrap.Founding;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.discovery.InstanceServices;
+import io.reactorraft.internal.discovery.InstanceSettings;
+import io.reactorraft.internal.discovery.RenewingNode;
+import io.reactorraft.internal.discovery.TemporaryDirectories;
 import io.reactorraft.internal.node.NodeFactory;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
@@ -380,7 +385,42 @@ public final class RaftNodeBuilder<C, R> {
         if (discovery != null && !stateMayBeLost) {
             BuilderChecks.requireAcceptedLoss(stateMachine, parts);
         }
-        throw new UnsupportedOperationException("self-managed groups cannot be started yet");
+        List<String> names = discovery == null ? List.of() : discovery.serviceNames();
+        String cluster = clusterId != null ? clusterId : names.isEmpty() ? "default" : names.get(0);
+        requireName("clusterId", cluster);
+        requireName("groupId", groupId);
+        if (discovery == null) {
+            InstanceSettings alone = InstanceSettings.standalone(cluster, groupId, tags, config);
+            return RenewingNode.create(
+                    alone, InstanceServices.inMemory(metrics, tracing), stateMachine, parts, signals);
+        }
+        InstanceSettings settings = new InstanceSettings(
+                cluster,
+                groupId,
+                discovery,
+                address,
+                listen,
+                tags,
+                config,
+                settle == null ? InstanceSettings.DEFAULT_SETTLE : settle,
+                maxVoters == 0 ? InstanceSettings.DEFAULT_MAX_VOTERS : maxVoters,
+                false);
+        return RenewingNode.create(settings, servicesOfEachMembership(), stateMachine, parts, signals);
+    }
+
+    private InstanceServices servicesOfEachMembership() {
+        Supplier<? extends Transport> network = transports == null ? makerOf(Transport.class) : transports;
+        Supplier<? extends LogStore> logs = logStores == null ? makerOf(LogStore.class) : logStores;
+        Supplier<? extends SnapshotStore> snapshots =
+                snapshotStores == null ? makerOf(SnapshotStore.class) : snapshotStores;
+        boolean isOwnLog = logStores != null;
+        return new InstanceServices(
+                member -> network.get(),
+                member -> isOwnLog ? logs.get() : logs.get().temporary(),
+                member -> snapshots.get(),
+                new TemporaryDirectories(dataDir),
+                metrics,
+                tracing);
     }
 
     private NodeSettings settings() {

@@ -33,6 +33,9 @@ public final class QuietLog {
 
     /** Says it, unless something of the kind was said within the last minute. */
     public void warn(String kind, String message) {
+        if (kinds.size() >= MAX_KINDS) { // kinds name peers, and a self-managed group has ever new ones
+            kinds.values().removeIf(each -> nanoTime.getAsLong() - each.next.get() >= PAUSE_NANOS);
+        }
         Kind seen = kinds.computeIfAbsent(
                 kinds.size() < MAX_KINDS || kinds.containsKey(kind) ? kind : "others",
                 name -> new Kind(new AtomicLong(nanoTime.getAsLong()), new AtomicLong()));

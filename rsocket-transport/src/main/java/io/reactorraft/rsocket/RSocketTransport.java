@@ -48,6 +48,7 @@ public final class RSocketTransport implements Transport {
     private final Groups groups = new Groups();
     private final Map<String, List<Member>> namedEarly = new HashMap<>();
     private volatile @Nullable StartedTransport running;
+    private volatile List<String> serviceNames = List.of();
     private @Nullable Probe probe;
     private @Nullable Mono<Void> closing;
 
@@ -66,6 +67,11 @@ public final class RSocketTransport implements Transport {
     @Override
     public void measure(RaftMetrics metrics) {
         groups.measure(metrics);
+    }
+
+    @Override
+    public void acceptServiceNames(List<String> names) {
+        serviceNames = List.copyOf(names);
     }
 
     @Override
@@ -110,7 +116,7 @@ public final class RSocketTransport implements Transport {
                     : Mono.error(new IllegalStateException("the transport was started as " + started
                             + ", and cannot be '" + self.self().getId() + "' on " + listenAddress + " as well"));
         }
-        StartedTransport starting = StartedTransport.create(config, groups, self, listenAddress);
+        StartedTransport starting = StartedTransport.create(config, groups, self, listenAddress, serviceNames);
         running = starting;
         namedEarly.forEach(starting::peers);
         namedEarly.clear();

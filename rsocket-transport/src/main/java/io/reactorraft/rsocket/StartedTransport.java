@@ -34,13 +34,19 @@ final class StartedTransport {
 
     /** Leaves no thread behind where it fails. */
     static StartedTransport create(
-            RSocketTransportConfig config, Groups groups, Identity identity, String listenAddress) {
+            RSocketTransportConfig config,
+            Groups groups,
+            Identity identity,
+            String listenAddress,
+            List<String> serviceNames) {
         Loops loops = new Loops(
                 config.ioThreads(),
                 config.connectTimeout(),
                 Loops.prefersNative(config.ioUring(), Loops.classLoader()));
         try {
-            return new StartedTransport(config, groups, identity, listenAddress, loops);
+            TlsSource source = config.tlsSource();
+            Tls tls = source == null ? null : new Tls(source, config, serviceNames);
+            return new StartedTransport(config, groups, identity, listenAddress, loops, tls);
         } catch (RuntimeException | LinkageError e) {
             loops.close(LAST_STEP).subscribe(null, e::addSuppressed);
             throw e;
@@ -48,13 +54,16 @@ final class StartedTransport {
     }
 
     private StartedTransport(
-            RSocketTransportConfig config, Groups groups, Identity identity, String listenAddress, Loops loops) {
+            RSocketTransportConfig config,
+            Groups groups,
+            Identity identity,
+            String listenAddress,
+            Loops loops,
+            @Nullable Tls tls) {
         this.identity = identity;
         this.listenAddress = listenAddress;
         Handshake handshake = new Handshake(identity, groups);
         QuietLog log = new QuietLog(LoggerFactory.getLogger(RSocketTransport.class), System::nanoTime);
-        TlsSource source = config.tlsSource();
-        Tls tls = source == null ? null : new Tls(source, config);
         Dialler dialler = new Dialler(config, loops, handshake, tls);
         wiring = new Wiring(
                 config, identity.self().getId(), loops, handshake, dialler, groups, new SnapshotIntakes(), log, tls);

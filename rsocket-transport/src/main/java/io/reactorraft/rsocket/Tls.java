@@ -27,9 +27,12 @@ final class Tls {
     private static final Duration CLOSE_NOTIFY_FLUSH = Duration.ofMillis(500);
 
     private final RSocketTransportConfig config;
+    private final List<String> serviceNames;
     private final Reloaded<TlsSource.Contexts> contexts;
 
-    Tls(TlsSource source, RSocketTransportConfig config) {
+    /** {@code serviceNames}: of the service whose instances the members are; empty if the group has fixed members. */
+    Tls(TlsSource source, RSocketTransportConfig config, List<String> serviceNames) {
+        this.serviceNames = serviceNames;
         this.config = config;
         contexts = new Reloaded<>(source);
     }
@@ -73,7 +76,7 @@ final class Tls {
     }
 
     /**
-     * Whether the other side of a connection shows that it is who it says: by a certificate that names the id, or the host of one of
+     * Whether the other side of a connection shows that it is who it says: by a certificate that names the id, the service, or the host of one of
      * the addresses.
      */
     boolean proves(FrameConnection connection, String id, List<String> addresses) {
@@ -83,6 +86,7 @@ final class Tls {
         CertificateNames shown = namesOf(connection);
         return shown != null
                 && (shown.coverId(id)
+                        || serviceNames.stream().anyMatch(name -> config.accepts(shown, name))
                         || addresses.stream()
                                 .anyMatch(address -> config.accepts(
                                         shown, HostPort.parse(address).host())));

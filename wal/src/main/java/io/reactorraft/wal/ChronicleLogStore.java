@@ -54,6 +54,11 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     @Override
+    public LogStore temporary() {
+        return new ChronicleLogStore(config.withSyncEntries(false), disk);
+    }
+
+    @Override
     public void measure(RaftMetrics metrics) {
         this.metrics = metrics;
     }

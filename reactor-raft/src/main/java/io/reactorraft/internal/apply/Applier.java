@@ -58,6 +58,7 @@ public final class Applier<C, R> {
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private final TaskWatchdog watchdog;
     private final Machines<C, R> machines;
+    private final Sinks.One<Remains> remains = Sinks.one();
     private volatile AppliedView view;
     private volatile @Nullable Long restoresSince;
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
@@ -460,10 +461,17 @@ public final class Applier<C, R> {
     public Mono<Void> end(RaftException why) {
         Sinks.Empty<Void> done = Sinks.empty();
         queue.post(() -> {
+            boolean isWhole = !hasEnded() && !restoration.isUnderWay() && halt() == null && !isRewound();
             stop();
+            remains.tryEmitValue(new Remains(state.view(), isWhole));
             reads.end(why);
         });
         queue.end(done::tryEmitEmpty);
         return done.asMono();
+    }
+
+    /** Emits once the applier has ended, and calls the state machines no more. */
+    public Mono<Remains> remains() {
+        return remains.asMono();
     }
 }

@@ -29,7 +29,7 @@ public final class Founding {
      * After the entry that a founder with an empty disk begins with: at the same place its log would pass for one that
      * holds the state, and it would never be sent it.
      */
-    static final long INDEX = Genesis.INDEX + 1;
+    public static final long INDEX = Genesis.INDEX + 1;
 
     private final NodeSettings settings;
     private final String groupId;
@@ -118,9 +118,11 @@ public final class Founding {
                 .build();
     }
 
-    private Mono<Void> mark(LogStore log, SnapshotStore snapshots, SnapshotMetadata saved) {
+    /** Makes the saved snapshot the beginning of an empty log. */
+    public static Mono<Void> mark(LogStore log, SnapshotStore snapshots, SnapshotMetadata saved) {
+        String groupId = saved.getGroupId();
         HardState begun =
-                HardState.newBuilder().setTerm(Genesis.TERM).setCommit(INDEX).build();
+                HardState.newBuilder().setTerm(saved.getTerm()).setCommit(INDEX).build();
         return log.mark(groupId, saved)
                 .then(Mono.defer(() -> log.append(groupId, begun, List.of())))
                 .then(Mono.defer(() -> snapshots.marked(saved)))

@@ -1,12 +1,14 @@
 package io.reactorraft.internal.context;
 
 import io.reactorraft.RaftPart;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * What a node does before it stops, while it still takes requests ({@link RaftPart#beforeStop}).
@@ -14,12 +16,20 @@ import reactor.core.publisher.Mono;
  * <p><b>Threads.</b> Any.
  */
 public final class LastWork {
-    private final NodeContext node;
+    private final Lifecycle lifecycle;
+    private final Duration patience;
+    private final Scheduler timers;
     private final List<Supplier<? extends Mono<?>>> works = new CopyOnWriteArrayList<>();
     private final AtomicBoolean hasBegun = new AtomicBoolean();
 
     public LastWork(NodeContext node) {
-        this.node = node;
+        this(node.lifecycle(), node.settings().shareOfGrace(1), node.threads().timers());
+    }
+
+    public LastWork(Lifecycle lifecycle, Duration patience, Scheduler timers) {
+        this.lifecycle = lifecycle;
+        this.patience = patience;
+        this.timers = timers;
     }
 
     public void add(Supplier<? extends Mono<?>> work) {
@@ -29,16 +39,16 @@ public final class LastWork {
     /** Stops the node after that. Whoever subscribes has begun it, and cannot cancel it. */
     public Mono<Void> thenStop() {
         return Mono.defer(() -> {
-            if (works.isEmpty() || node.lifecycle().state() != Lifecycle.State.RUNNING) {
-                return node.lifecycle().stop();
+            if (works.isEmpty() || lifecycle.state() != Lifecycle.State.RUNNING) {
+                return lifecycle.stop();
             }
             if (hasBegun.compareAndSet(false, true)) {
                 done().subscribe(
                                 nothing -> {},
                                 impossible -> {},
-                                () -> node.lifecycle().stop().subscribe());
+                                () -> lifecycle.stop().subscribe());
             }
-            return node.lifecycle().closed().then().onErrorComplete();
+            return lifecycle.closed().then().onErrorComplete();
         });
     }
 
@@ -47,7 +57,7 @@ public final class LastWork {
         return Flux.fromIterable(works)
                 .flatMap(work -> Mono.defer(work).then().onErrorComplete())
                 .then()
-                .timeout(node.settings().shareOfGrace(1), node.threads().timers())
+                .timeout(patience, timers)
                 .onErrorComplete();
     }
 }

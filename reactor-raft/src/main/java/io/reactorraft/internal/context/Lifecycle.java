@@ -62,7 +62,7 @@ public final class Lifecycle {
      *
      * @param patience how long the end waits for a subscriber that blocks the thread that signals
      */
-    Lifecycle(String name, NodeThreads threads, Duration patience) {
+    public Lifecycle(String name, NodeThreads threads, Duration patience) {
         this.name = name;
         this.threads = threads;
         this.patience = patience;
@@ -81,7 +81,7 @@ public final class Lifecycle {
     }
 
     /** Tells subscribers, one after another, until the node has ended. */
-    SerialQueue signals() {
+    public SerialQueue signals() {
         return signals;
     }
 

@@ -118,6 +118,11 @@ public record NodeSettings(
 
     /** So many shares of the time that a stop may take. */
     public Duration shareOfGrace(int shares) {
+        return shareOfGrace(config, shares);
+    }
+
+    /** The same, by this configuration. */
+    public static Duration shareOfGrace(RaftConfig config, int shares) {
         return config.stopGrace().multipliedBy(shares).dividedBy(SHARES_OF_GRACE);
     }
 }

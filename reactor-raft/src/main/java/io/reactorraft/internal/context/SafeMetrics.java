@@ -12,10 +12,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads.</b> Any.
  */
-record SafeMetrics(RaftMetrics metrics, AtomicBoolean said) implements RaftMetrics {
+public record SafeMetrics(RaftMetrics metrics, AtomicBoolean said) implements RaftMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(SafeMetrics.class);
 
-    static RaftMetrics of(RaftMetrics metrics) {
+    /** The same metrics, whose exceptions reach nobody. */
+    public static RaftMetrics of(RaftMetrics metrics) {
         return metrics == NONE || metrics instanceof SafeMetrics
                 ? metrics
                 : new SafeMetrics(metrics, new AtomicBoolean());

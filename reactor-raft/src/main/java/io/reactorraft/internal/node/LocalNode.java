@@ -11,10 +11,12 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.Session;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
+import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.ErrorWatch;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import java.util.Set;
@@ -22,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -71,6 +74,16 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Void> ready() {
         return node.lifecycle().ready();
+    }
+
+    @Override
+    public Mono<Void> prepareToStop() {
+        return Mono.defer(parts.members()::giveUpVote);
+    }
+
+    @Override
+    public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
+        return parts.members().beforeHandover(drain);
     }
 
     @Override
@@ -174,5 +187,18 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Long> readIndex(Consistency consistency) {
         return parts.reader().read(consistency, index -> index);
+    }
+
+    /** For the node that runs this one as one of its memberships, as are the next two. */
+    public GroupMembers groupMembers() {
+        return parts.members();
+    }
+
+    public Applier<C, R> applier() {
+        return parts.applier();
+    }
+
+    public RaftPart<?, C, R> ownPart() {
+        return own;
     }
 }

@@ -13,8 +13,6 @@ import io.reactorraft.internal.proposal.PendingProposals;
 import io.reactorraft.internal.proposal.Proposer;
 import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.state.Machine;
-import io.reactorraft.internal.state.PartState;
-import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,18 +47,8 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     /** The part whose state machine is of this type. */
     @SuppressWarnings("unchecked") // the class says what its commands are, and the proposal names the part
     static <S extends StateMachine<C, R>, C, R> RaftPart<S, C, R> of(NodeComponents<?, ?> parts, Class<S> type) {
-        List<PartState> found = parts.applier().machines().parts().stream()
-                .filter(part -> type.isInstance(part.machine().state()))
-                .toList();
-        if (found.size() != 1) {
-            throw new IllegalArgumentException(
-                    found.isEmpty()
-                            ? "this node has no part of the type " + type.getName()
-                                    + ": add one with RaftNodeBuilder.part(...)"
-                            : "several parts of this node are of the type " + type.getName() + ": "
-                                    + found.stream().map(PartState::name).toList());
-        }
-        Machine<C, R> machine = (Machine<C, R>) found.get(0).machine();
+        Machine<C, R> machine =
+                (Machine<C, R>) parts.applier().machines().partOf(type).machine();
         PendingProposals<R> proposals = (PendingProposals<R>) parts.proposals();
         return new LocalPart<>(
                 parts, type.cast(machine.state()), new Proposer<>(parts.node(), machine, parts.applier(), proposals));

@@ -67,6 +67,9 @@ final class LoopStart {
         running.add(() -> messages.release(core));
         running.add(log::writeNotice);
         join(filter, lostLeader);
+        if (node.settings().isSelfManaged()) {
+            node.loop().post(configurations::leadAlone); // its first snapshot comes with no change of the members
+        }
         return ticks;
     }
 

@@ -3,6 +3,7 @@ package io.reactorraft.internal.proposal;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.PartList;
@@ -47,7 +48,11 @@ public final class SettingsAgreement {
     /** Once a tick, while this node leads. */
     public void tick() {
         AppliedView shared = applier.view();
-        int version = rules.toAll();
+        // The founder of a self-managed group is alone at first, and must not take its own versions for those of all.
+        boolean awaitsOthers = node.settings().isSelfManaged()
+                && Origins.awaitsOtherPrograms(
+                        shared.roster(), node.threads().wallClock().millis());
+        int version = awaitsOthers ? shared.rulesVersion() : rules.toAll();
         boolean agreed =
                 shared.settings().agreedWith(own).equals(shared.settings()) && version == shared.rulesVersion();
         if (underWay) {
@@ -64,14 +69,14 @@ public final class SettingsAgreement {
                     .setRulesVersion(version)
                     .setBody(own.toProto().toByteString())
                     .build());
-        } else if (!shared.takesCommands() && commands.isSaidByAll() && rules.letsCommandsStand()) {
+        } else if (!awaitsOthers && !shared.takesCommands() && commands.isSaidByAll() && rules.letsCommandsStand()) {
             propose(Payload.newBuilder()
                     .setKind(Payload.Kind.SETTING)
                     .setBody(SharedSettings.allowingCommands().toByteString())
                     .build());
         } else if (clock.isLogToBeSetBack() && rules.setsTimeBack()) {
             propose(Payload.newBuilder().setKind(Payload.Kind.TIME).build());
-        } else {
+        } else if (!awaitsOthers) {
             beginParts();
         }
     }

@@ -5,12 +5,16 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.replicated.NewerRulesException;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * All state machines of a node: the application's own, and the parts beside it ({@link RaftNodeBuilder#part}).
@@ -63,6 +67,53 @@ public final class Machines<C, R> {
     /** The node has ended. */
     public void end() {
         all().forEach(PartState::end);
+    }
+
+    /** Keeps the untouched states, for a node that may begin a second group with the same state machines. Apply thread. */
+    public void keepFirstStates() {
+        all().forEach(PartState::keepFirstState);
+    }
+
+    /** Brings all state machines back to those states. */
+    public Mono<Void> restoreFirstStates(Scheduler applyThread) {
+        return Flux.fromStream(this::all)
+                .concatMap(part -> Mono.defer(part::restoreFirstState).subscribeOn(applyThread))
+                .then();
+    }
+
+    /** False for a node that only takes part in elections. */
+    public boolean haveState() {
+        return all().anyMatch(PartState::isPresent);
+    }
+
+    /** What each state machine writes in this state, by the name of its part. Apply thread. */
+    public SortedMap<String, Flux<ByteBuffer>> capture(AppliedView state) {
+        SortedMap<String, Flux<ByteBuffer>> captured = new TreeMap<>();
+        captured.put("", application.capture(state.rulesVersion()));
+        state.parts()
+                .forEach((name, version) ->
+                        captured.put(name, part(name, version).capture(version)));
+        return captured;
+    }
+
+    /**
+     * The part whose state machine is of this type.
+     *
+     * @throws IllegalArgumentException if there is none, or several
+     */
+    public PartState partOf(Class<?> type) {
+        List<PartState> found = parts.values().stream()
+                .filter(part -> type.isInstance(part.machine().state()))
+                .toList();
+        if (found.size() != 1) {
+            throw new IllegalArgumentException(
+                    found.isEmpty()
+                            ? "this node has no part of the type " + type.getName()
+                                    + ": add one with RaftNodeBuilder.part(...)"
+                            : "several parts of this node are of the type " + type.getName() + ": "
+                                    + found.stream().map(PartState::name).toList());
+        }
+        return found.get(0);
     }
 
     /** The parts that this program has, in the order of their names. */

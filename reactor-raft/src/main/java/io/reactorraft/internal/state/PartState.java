@@ -78,9 +78,9 @@ public final class PartState {
         return Stream.of(first, afterEmptySnapshot);
     }
 
-    /** Takes the state machine for this node alone. */
+    /** Takes the state machine for this node alone. Later memberships of the same node find it taken. */
     void take(String group, String node) {
-        if (isPresent()) {
+        if (isPresent() && use == null) {
             use = StateMachineUse.by(group, node, machine.state());
         }
     }
@@ -98,6 +98,17 @@ public final class PartState {
         if (!hasCommands) {
             first.keep(version, index);
         }
+    }
+
+    /** Keeps the state that the state machine has before anything was applied. */
+    void keepFirstState() {
+        first.keep(RuntimeState.FIRST_RULES, 0);
+    }
+
+    /** Brings the state machine back to that state. */
+    Mono<Void> restoreFirstState() {
+        hasCommands = false;
+        return isUsed && isPresent() ? first.restore(description()) : Mono.empty();
     }
 
     /** A command is about to be applied. */

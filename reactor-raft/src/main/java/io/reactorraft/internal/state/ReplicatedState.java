@@ -205,6 +205,21 @@ public final class ReplicatedState {
         return new Captured(metadata, content, bytes);
     }
 
+    /**
+     * Begins a group with whatever the state machines hold, and captures its first snapshot.
+     *
+     * @param outline index, term, members and versions of that snapshot
+     */
+    public Captured beginGroup(SnapshotMetadata outline) {
+        runtime.restore(outline.getGroup());
+        roster = Roster.of(outline.getConfState(), outline.getGroup());
+        term = outline.getTerm();
+        index = outline.getIndex();
+        application.begunAnew(runtime.rulesVersion());
+        runtime.parts().forEach((name, version) -> machines.part(name, version).begunAnew(version));
+        return capture(outline.getGroupId());
+    }
+
     /** What the parts write, in the order of their names. */
     private List<Flux<ByteBuffer>> captureParts() {
         List<Flux<ByteBuffer>> captured = new ArrayList<>();

@@ -33,6 +33,11 @@ final class LoopThread implements Scheduler {
         this.lent = lent;
     }
 
+    /** Another loop on the same own thread. */
+    LoopThread borrowing(Supplier<@Nullable Executor> other) {
+        return new LoopThread(own, other);
+    }
+
     @Override
     public Disposable schedule(Runnable work) {
         Disposable task = Disposables.single();

@@ -72,4 +72,16 @@ public record NodeThreads(
                 nanoTime,
                 seed);
     }
+
+    /** The threads that several nodes use one after another. None of those nodes ends them. */
+    public NodeThreads shared(Scheduler sharedApply, Scheduler sharedSignals) {
+        return new NodeThreads(
+                loop, sharedApply, sharedSignals, timers, Disposables.never(), wallClock, nanoTime, seed);
+    }
+
+    /** The same threads for the next of those nodes, whose loop may run on the thread of its own transport. */
+    public NodeThreads ofMember(Transport transport, long ownSeed) {
+        Scheduler ownLoop = loop instanceof LoopThread thread ? thread.borrowing(transport::loopThread) : loop;
+        return new NodeThreads(ownLoop, apply, signals, timers, owned, wallClock, nanoTime, ownSeed);
+    }
 }

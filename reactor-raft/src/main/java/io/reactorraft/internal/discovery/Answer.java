@@ -1,0 +1,37 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.proto.GroupOrigin;
+import io.reactorraft.proto.SearchNote;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What came back from a listed address.
+ *
+ * @param note null: no answer
+ * @param failure why there is no answer, in one line
+ */
+record Answer(String address, @Nullable SearchNote note, String failure) {
+
+    boolean is(SearchNote.Phase phase) {
+        return note != null && note.getPhase() == phase;
+    }
+
+    /** The group of a member; null for every other answer. */
+    @Nullable
+    GroupOrigin group() {
+        return note != null && is(SearchNote.Phase.MEMBER) ? note.getGroup() : null;
+    }
+
+    boolean hasLeader() {
+        return note != null && is(SearchNote.Phase.MEMBER) && note.getHasLeader();
+    }
+
+    /** The youngest group among these answers. */
+    static Optional<GroupOrigin> youngestGroup(List<Answer> answers) {
+        return answers.stream().flatMap(each -> Stream.ofNullable(each.group())).max(Origins.BY_YOUTH);
+    }
+}

@@ -1,0 +1,125 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.internal.bootstrap.Founding;
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.directory.Genesis;
+import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.proto.ConfState;
+import io.reactorraft.proto.GroupOrigin;
+import io.reactorraft.proto.GroupState;
+import io.reactorraft.proto.Part;
+import io.reactorraft.proto.SearchNote;
+import io.reactorraft.proto.SnapshotMetadata;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Bootstraps a group: writes its first snapshot into an empty log, with this instance as the only member. Every other member gets a
+ * snapshot first, too, which replaces whatever its state machines held.
+ *
+ * <p>The group begins with the versions that were in force, or that all instances know. The founder may be the only one that knows later
+ * ones.
+ */
+final class FirstSnapshot {
+
+    private final Instance instance;
+    private final @Nullable AppliedView survivor;
+    private final List<SearchNote> all;
+    private final GroupOrigin origin;
+
+    /**
+     * Writes nothing yet.
+     *
+     * @param survivor what the state machines hold; null: the group begins empty
+     * @param others what all other instances have said in the deciding round
+     */
+    FirstSnapshot(Instance instance, @Nullable AppliedView survivor, SearchNote own, List<SearchNote> others) {
+        this.instance = instance;
+        this.survivor = survivor;
+        this.all = Stream.concat(Stream.of(own), others.stream()).toList();
+        long now = instance.threads().wallClock().millis();
+        long seen = all.stream().mapToLong(SearchNote::getTerm).max().orElseThrow();
+        GroupOrigin.Builder begun = GroupOrigin.newBuilder()
+                .setFirstTerm(Math.max(now, Math.max(seen, Genesis.TERM) + 1))
+                .setTimeMillis(now)
+                .setFounder(own.getRank().getId())
+                .setMixedPrograms(others.stream()
+                        .anyMatch(other -> other.getStateVersion() != own.getStateVersion()
+                                || !other.getPartsList().equals(own.getPartsList())));
+        if (survivor != null) {
+            begun.setSource(Origins.of(survivor.roster()).getFounder()).setSourceIndex(survivor.index());
+        }
+        this.origin = begun.build();
+    }
+
+    GroupOrigin origin() {
+        return origin;
+    }
+
+    /** Log and snapshots are open, and empty. */
+    Mono<Void> write(NodeServices services, io.reactorraft.proto.Member self) {
+        Scheduler apply = instance.threads().apply();
+        Mono<Void> prepared = survivor == null ? instance.machines().restoreFirstStates(apply) : Mono.empty();
+        return prepared.then(Mono.fromCallable(() -> new ReplicatedState(instance.machines()).beginGroup(outline(self)))
+                        .subscribeOn(apply))
+                .flatMap(captured -> services.snapshots().save(captured.metadata(), captured.content()))
+                .flatMap(saved -> Founding.mark(services.log(), services.snapshots(), saved));
+    }
+
+    /** All of the snapshot but the state machines. Sessions end with their group. */
+    private SnapshotMetadata outline(io.reactorraft.proto.Member self) {
+        GroupState.Builder group = survivor == null ? empty() : continued(survivor);
+        group.setOwnRulesVersion(group.getRulesVersion())
+                .addMembers(self)
+                .addDataIds(origin.toByteString())
+                .addDataIds(self.getDataId());
+        return SnapshotMetadata.newBuilder()
+                .setGroupId(instance.settings().groupId())
+                .setIndex(Founding.INDEX)
+                .setTerm(origin.getFirstTerm())
+                .setConfState(ConfState.newBuilder().addVoters(self.getId()))
+                .setGroup(group)
+                .build();
+    }
+
+    private static GroupState.Builder continued(AppliedView state) {
+        GroupState.Builder group = GroupState.newBuilder()
+                .setTimeMillis(state.timeMillis())
+                .setSettings(state.settings().toProto())
+                .setRulesVersion(state.rulesVersion())
+                .setTakesCommands(state.takesCommands());
+        state.parts().forEach((name, version) -> group.addParts(part(name, version)));
+        return group;
+    }
+
+    private GroupState.Builder empty() {
+        int rules = knownToAll(SearchNote::getStateVersion);
+        GroupState.Builder group =
+                GroupState.newBuilder().setRulesVersion(rules).setTakesCommands(rules > 0);
+        for (Part own : instance.machines().program().parts()) {
+            int version = knownToAll(note -> note.getPartsList().stream()
+                    .filter(part -> part.getName().equals(own.getName()))
+                    .mapToInt(Part::getVersion)
+                    .findFirst()
+                    .orElse(0));
+            if (version > 0) {
+                group.addParts(part(own.getName(), version));
+            }
+        }
+        return group;
+    }
+
+    private int knownToAll(ToIntFunction<SearchNote> version) {
+        return all.stream().mapToInt(version).min().orElseThrow();
+    }
+
+    private static Part part(String name, int version) {
+        return Part.newBuilder().setName(name).setVersion(version).build();
+    }
+}

@@ -1,0 +1,159 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.RaftStatus;
+import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.proto.GroupOrigin;
+import io.reactorraft.proto.SearchNote;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * The rounds of a member: it tells its node who is listed, asks strangers, and finds out when the group is to be given up. To the other
+ * members that looks like a crash, so it is always safe.
+ *
+ * <p><b>Threads.</b> The control queue.
+ */
+final class GroupWatch {
+
+    /** How long an instance without the group's state waits for a leader. */
+    static final Duration JOIN_PATIENCE = Duration.ofSeconds(10);
+
+    /** A member that follows a leader asks in every so many rounds. In a rollout, all members would else call all newcomers each second. */
+    static final int FOLLOWER_ROUNDS = 5;
+
+    private final Instance instance;
+    private final Records records;
+    private final LocalNode<?, ?> member;
+    private final Supplier<SearchNote> own;
+    private long ledNanos;
+    private long rounds;
+
+    /**
+     * Why a membership ends.
+     *
+     * @param reason follows the name of the member in a log line
+     * @param yieldsTo the younger group that was met; null: none
+     */
+    record Farewell(String reason, @Nullable GroupOrigin yieldsTo) {}
+
+    GroupWatch(Instance instance, Records records, LocalNode<?, ?> member, Supplier<SearchNote> own) {
+        this.instance = instance;
+        this.records = records;
+        this.member = member;
+        this.own = own;
+        this.ledNanos = instance.nanoTime();
+    }
+
+    /** Emits once the group is to be given up. */
+    Mono<Farewell> run(Questions questions) {
+        return instance.pause(Search.PAUSE)
+                .then(Mono.defer(() -> round(questions)))
+                .switchIfEmpty(Mono.fromSupplier(this::check))
+                .repeatWhenEmpty(Function.identity());
+    }
+
+    private Mono<Farewell> round(Questions questions) {
+        return records.listing()
+                .lookUp()
+                .doOnTerminate(() -> records.reports().lookedUp(member.id()))
+                .doOnNext(this::tell)
+                .flatMap(list -> questions.ask(toAsk(list), own.get()))
+                .mapNotNull(this::hear);
+    }
+
+    /** A list that lacks this running instance is old or broken, and says nothing of other members. */
+    private void tell(List<String> list) {
+        if (records.listing().namesThisInstance(list)) {
+            member.groupMembers()
+                    .listed(list.stream()
+                            .filter(address -> !records.waivers().covers(address))
+                            .collect(Collectors.toSet()));
+        }
+    }
+
+    private List<String> toAsk(List<String> list) {
+        RaftStatus status = member.status();
+        List<String> others = records.listing().others(list);
+        if (status.leadership().leaderId() == null) {
+            return others;
+        }
+        if (!status.leadership().leading() && ++rounds % FOLLOWER_ROUNDS != 0) {
+            return List.of();
+        }
+        Set<String> accountedFor = status.peers().stream()
+                .filter(peer -> !status.leadership().leading() || peer.active())
+                .map(peer -> peer.member().address())
+                .collect(Collectors.toSet());
+        return others.stream()
+                .filter(address -> !accountedFor.contains(address))
+                .toList();
+    }
+
+    private @Nullable Farewell hear(List<Answer> answers) {
+        for (Answer answer : answers) {
+            SearchNote note = answer.note();
+            if (note != null) {
+                member.groupMembers()
+                        .answeredAt(answer.address(), note.getRank().getId());
+                if (!hasLeader()) {
+                    records.waivers().hear(note);
+                }
+            }
+        }
+        if (!hasState()) {
+            return null;
+        }
+        GroupOrigin group = Origins.of(member.applier().view().roster());
+        List<Answer> strangers = answers.stream()
+                .filter(each -> each.group() != null && !group.equals(each.group()))
+                .toList();
+        GroupOrigin other = Answer.youngestGroup(strangers).orElse(null);
+        if (other == null) {
+            return null;
+        }
+        // The younger group has the higher terms and fencing tokens, so protected resources refuse the older one.
+        if (Origins.BY_YOUTH.compare(other, group) > 0) {
+            return new Farewell("yields to the younger group that " + other.getFounder() + " bootstrapped", other);
+        }
+        records.reports()
+                .twoGroups(
+                        member.id(),
+                        "The older group, which " + other.getFounder() + " bootstrapped, saves its state and yields");
+        return null;
+    }
+
+    private @Nullable Farewell check() {
+        long now = instance.nanoTime();
+        if (hasLeader()) {
+            ledNanos = now;
+            records.waivers().clear();
+            records.readiness().leaderFound();
+            return null;
+        }
+        if (!hasState()) {
+            return now - ledNanos < JOIN_PATIENCE.toNanos()
+                    ? null
+                    : new Farewell(
+                            "has heard from no leader for " + JOIN_PATIENCE.toSeconds() + " s while it joined", null);
+        }
+        records.readiness().noLeader(false);
+        return member.groupMembers().hasLostItsMajority()
+                ? new Farewell("gives its group up, because a majority of the voters is gone", null)
+                : null;
+    }
+
+    private boolean hasLeader() {
+        return member.status().leadership().leaderId() != null;
+    }
+
+    private boolean hasState() {
+        return member.applier().view().index() > 0;
+    }
+}

@@ -1,0 +1,64 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.internal.context.Lifecycle;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.spi.Metric;
+import java.time.Duration;
+import reactor.core.publisher.Mono;
+
+/**
+ * What all memberships of one process share.
+ *
+ * @param threads its apply and signal schedulers are serial queues, so the work of one membership comes before that of the next
+ * @param control runs every decision, and every answer to another instance
+ */
+record Instance(
+        InstanceSettings settings,
+        InstanceServices services,
+        Machines<?, ?> machines,
+        NodeThreads threads,
+        Lifecycle lifecycle,
+        SerialQueue control) {
+
+    static Instance of(
+            InstanceSettings settings, InstanceServices services, Machines<?, ?> machines, NodeThreads threads) {
+        Lifecycle lifecycle = new Lifecycle(
+                "the node of group '" + settings.groupId() + "'",
+                threads,
+                NodeSettings.shareOfGrace(settings.config(), 1));
+        NodeThreads shared = threads.shared(new SerialQueue(threads.apply(), lifecycle::fail), lifecycle.signals());
+        return new Instance(
+                settings, services, machines, shared, lifecycle, new SerialQueue(threads.timers(), lifecycle::fail));
+    }
+
+    SerialQueue signals() {
+        return lifecycle.signals();
+    }
+
+    long nanoTime() {
+        return threads.nanoTime().getAsLong();
+    }
+
+    /** Completes on the control queue after this time. */
+    Mono<Void> pause(Duration time) {
+        return Mono.delay(time, threads.timers()).publishOn(control).then();
+    }
+
+    /** The step, unless it fails or takes longer than so many shares of the time that a stop may take. */
+    Mono<Void> within(int shares, Mono<Void> step) {
+        return step.timeout(NodeSettings.shareOfGrace(settings.config(), shares), threads.timers())
+                .onErrorComplete();
+    }
+
+    void count(Metric metric) {
+        services.metrics().record(metric, settings.groupId(), null, 1);
+    }
+
+    /** The beginning of each line that this membership logs. */
+    String logPrefix(String id) {
+        return settings.groupId() + "/" + id;
+    }
+}

@@ -1,0 +1,149 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Member;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * Looks the list up, and knows what follows from it for this instance: its address, and whether it is listed in time.
+ *
+ * <p><b>Threads.</b> The control queue; the getters on any thread.
+ */
+final class Listing {
+
+    /** Several times the members that a group can have. */
+    static final int MAX_ADDRESSES = 1_024;
+
+    private final Instance instance;
+    private final InstanceSettings settings;
+    private long startedNanos;
+    private volatile List<String> latest = List.of();
+    private volatile @Nullable String address;
+    private volatile @Nullable String failure;
+    private volatile boolean wasListed;
+    private volatile boolean wasOverdue;
+    private volatile boolean isMissing;
+
+    Listing(Instance instance) {
+        this.instance = instance;
+        this.settings = instance.settings();
+        this.address = settings.address();
+    }
+
+    /** The node starts. */
+    void begin() {
+        startedNanos = instance.nanoTime();
+    }
+
+    /** Emits the sorted list on the control queue; nothing if the look-up has failed. Fails if the own address is ambiguous. */
+    Mono<List<String>> lookUp() {
+        return Mono.defer(() -> {
+            boolean isDue =
+                    instance.nanoTime() - startedNanos >= settings.settle().toNanos();
+            return Mono.defer(settings.discovery()::addresses)
+                    .switchIfEmpty(Mono.error(() -> new IllegalStateException("it completed without a list")))
+                    .timeout(BootstrapRule.LONGEST_ROUND, instance.threads().timers())
+                    .map(Listing::checked)
+                    .publishOn(instance.control())
+                    .doOnError(error -> failure = reason(error))
+                    .onErrorComplete()
+                    .delayUntil(this::findOwnAddress)
+                    .doOnNext(list -> take(list, isDue));
+        });
+    }
+
+    private static String reason(Throwable error) {
+        return error instanceof TimeoutException
+                ? "no answer within " + BootstrapRule.LONGEST_ROUND.toSeconds() + " s"
+                : Objects.requireNonNullElse(error.getMessage(), error.toString());
+    }
+
+    private static List<String> checked(Set<String> addresses) {
+        if (addresses.size() > MAX_ADDRESSES) {
+            throw new IllegalArgumentException("it has " + addresses.size() + " addresses, more than " + MAX_ADDRESSES);
+        }
+        return addresses.stream().map(Listing::checked).distinct().sorted().toList();
+    }
+
+    private static String checked(String address) {
+        try {
+            return Member.voter("listed", address.strip()).address();
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException("it names '" + address + "', which is not host:port", invalid);
+        }
+    }
+
+    private Mono<String> findOwnAddress(List<String> list) {
+        return address != null
+                ? Mono.empty()
+                : LocalAddress.among(list, settings.listen())
+                        .publishOn(instance.control())
+                        .doOnNext(found -> address = found);
+    }
+
+    private void take(List<String> list, boolean isDue) {
+        latest = list;
+        failure = null;
+        boolean isNamed = namesThisInstance(list);
+        wasListed |= isNamed;
+        wasOverdue |= isDue && !wasListed;
+        isMissing = isDue && !isNamed;
+    }
+
+    boolean namesThisInstance(List<String> list) {
+        String own = address;
+        return own != null && list.contains(own);
+    }
+
+    /** The list without this instance. */
+    List<String> others(List<String> list) {
+        return list.stream().filter(each -> !each.equals(address)).toList();
+    }
+
+    List<String> latest() {
+        return latest;
+    }
+
+    @Nullable
+    String address() {
+        return address;
+    }
+
+    /** Whether any list has named this instance. */
+    boolean wasListed() {
+        return wasListed;
+    }
+
+    /** Whether no list named this instance within its settle time. Then the list may hide other instances, too. */
+    boolean wasOverdue() {
+        return wasOverdue;
+    }
+
+    /** What is wrong with the list. */
+    Optional<Alarm> alarm() {
+        String failed = failure;
+        if (failed != null) {
+            return alarm("cannot look up the list of instances: " + failed
+                    + ". No group is bootstrapped until a look-up succeeds. Check the discovery's name and its server");
+        }
+        if (!isMissing) {
+            return Optional.empty();
+        }
+        String own = address;
+        return alarm("is not listed: " + (own == null ? "no address of this machine is" : own + " is not") + " among "
+                + latest
+                + ", so this instance bootstraps no group. On Kubernetes, the service must be headless, select this pod,"
+                + " and have publishNotReadyAddresses: true. If the list names this instance by another address, set that as"
+                + " its address. Then restart the instance");
+    }
+
+    private static Optional<Alarm> alarm(String message) {
+        return Optional.of(new Alarm(Alarm.Kind.NOT_LISTED, message));
+    }
+}

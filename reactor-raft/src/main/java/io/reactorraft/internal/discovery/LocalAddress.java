@@ -1,0 +1,56 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.spi.StartRefusedException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** Finds the listed address that a network interface of this machine has. */
+final class LocalAddress {
+
+    private LocalAddress() {}
+
+    /**
+     * Emits that address, or nothing. Errors: {@link StartRefusedException} if there are several.
+     *
+     * @param listen tells instances on one machine apart; null: not said
+     */
+    static Mono<String> among(List<String> listed, @Nullable String listen) {
+        return Mono.fromCallable(() -> find(listed, listen)).subscribeOn(Schedulers.boundedElastic());
+    }
+
+    private static @Nullable String find(List<String> listed, @Nullable String listen) {
+        if (listen != null && listed.contains(listen)) {
+            return listen;
+        }
+        List<String> local = listed.stream().filter(LocalAddress::isLocal).toList();
+        List<String> own = local.stream()
+                .filter(each -> listen == null || port(each).equals(port(listen)))
+                .toList();
+        if (own.size() > 1) {
+            throw new StartRefusedException(
+                    StartRefusedException.Kind.ADDRESS,
+                    "the list names several addresses of this machine: " + String.join(", ", own)
+                            + ". Set the address of this instance");
+        }
+        return own.isEmpty() ? null : own.get(0);
+    }
+
+    private static String port(String address) {
+        return address.substring(address.lastIndexOf(':') + 1);
+    }
+
+    private static boolean isLocal(String address) {
+        try {
+            InetAddress host = InetAddress.getByName(address.substring(0, address.lastIndexOf(':')));
+            return NetworkInterface.getByInetAddress(host) != null;
+        } catch (UnknownHostException | SocketException notHere) {
+            return false;
+        }
+    }
+}

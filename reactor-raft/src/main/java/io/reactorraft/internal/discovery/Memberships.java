@@ -1,0 +1,333 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.DiscoveryStatus;
+import io.reactorraft.GroupBegan;
+import io.reactorraft.Leadership;
+import io.reactorraft.RaftException;
+import io.reactorraft.RaftStatus;
+import io.reactorraft.Role;
+import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.proto.GroupOrigin;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/**
+ * Runs one {@link Tenure} after another, until the node ends, and joins what their members show into streams that go on.
+ *
+ * <p><b>Threads.</b> Any. Tenures run on the control queue, and streams are fed on the signal thread.
+ */
+final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Memberships.class);
+
+    private final Instance instance;
+    private final Machines<C, R> machines;
+    private final Records records;
+    private final SplittableRandom random;
+    private final Sinks.Empty<Void> started = Sinks.empty();
+    private final Disposable.Swap running = Disposables.swap();
+    private final List<Supplier<? extends Mono<?>>> endHooks = new CopyOnWriteArrayList<>();
+    private final List<Function<Mono<Void>, Mono<Void>>> drains = new CopyOnWriteArrayList<>();
+    private final Latest<Optional<LocalNode<C, R>>> members;
+    private final Latest<Leadership> leaderships;
+    private final Latest<String> caughtUp;
+    private final Latest<GroupBegan> groups;
+    private volatile Tenure<C, R> tenure;
+    private volatile Leadership shown;
+    private volatile long highestTerm;
+    private volatile @Nullable GroupBegan group;
+    private volatile boolean isLeaving;
+
+    Memberships(Instance instance, Machines<C, R> machines) {
+        this.instance = instance;
+        this.machines = machines;
+        this.records = Records.of(instance);
+        this.random = new SplittableRandom(instance.threads().seed());
+        this.members = new Latest<>(instance.signals());
+        this.leaderships = new Latest<>(instance.signals());
+        this.caughtUp = new Latest<>(instance.signals());
+        this.groups = new Latest<>(instance.signals());
+        this.tenure = nextTenure();
+        this.shown = withoutLeader(0);
+        members.set(Optional.empty());
+        leaderships.set(shown);
+    }
+
+    private Tenure<C, R> nextTenure() {
+        return new Tenure<>(instance, records, machines, this, random.split());
+    }
+
+    /** Completes once the first port is bound, or the first list has lacked this machine. */
+    Mono<Void> start() {
+        InstanceSettings settings = instance.settings();
+        return Mono.fromRunnable(() -> {
+                    machines.take(settings.clusterId() + '/' + settings.groupId(), instance.logPrefix(tenure.id()));
+                    machines.keepFirstStates();
+                })
+                .subscribeOn(instance.threads().apply())
+                .then(Mono.fromRunnable(() -> instance.control().post(this::beginFirst)))
+                .then(started.asMono());
+    }
+
+    private void beginFirst() {
+        records.listing().begin();
+        long settledAfterStart =
+                instance.nanoTime() + instance.settings().settle().toNanos();
+        run(() -> tenure.open(settledAfterStart));
+    }
+
+    /** A port or a disk that has worked before may work again, so only the first membership ends the node if it cannot open them. */
+    private void beginNext() {
+        long settledAfterGroup =
+                instance.nanoTime() + instance.settings().settle().toNanos();
+        run(() -> {
+            tenure = nextTenure();
+            return tenure.open(settledAfterGroup).onErrorResume(Exception.class, error -> {
+                String reason = "It cannot open a new directory or its port, and tries again: " + error.getMessage();
+                records.reports().waits(tenure.id(), reason, List.of(), false);
+                return instance.pause(Search.PAUSE).then(Mono.empty());
+            });
+        });
+    }
+
+    private void run(Supplier<Mono<Premises>> open) {
+        if (running.isDisposed()) {
+            return;
+        }
+        running.replace(Mono.defer(open)
+                .flatMap(opened -> tenure.run(opened))
+                .then(Mono.defer(() -> tenure.close()))
+                .subscribe(nothing -> {}, this::failed, () -> instance.control().post(this::beginNext)));
+    }
+
+    private void failed(Throwable error) {
+        if (started.tryEmitError(error).isFailure()) {
+            instance.lifecycle().fail(error);
+        }
+    }
+
+    /** Ends the present membership in order, and all streams. Never fails. */
+    Mono<Void> stop() {
+        return Mono.defer(() -> {
+                    running.dispose();
+                    return tenure.close();
+                })
+                .subscribeOn(instance.control())
+                .doOnTerminate(() -> {
+                    machines.end();
+                    instance.control().end(() -> {});
+                    instance.signals()
+                            .post(() -> Stream.of(members, leaderships, caughtUp, groups)
+                                    .forEach(Latest::end));
+                });
+    }
+
+    Mono<Void> prepareToStop() {
+        Mono<Void> voteGiven = Mono.defer(() -> {
+                    isLeaving = true;
+                    LocalNode<C, R> member = tenure.serving();
+                    return member == null ? Mono.empty() : member.prepareToStop();
+                })
+                .subscribeOn(instance.control());
+        return voteGiven.onErrorComplete().publishOn(instance.signals());
+    }
+
+    @Override
+    public void started() {
+        started.tryEmitEmpty();
+    }
+
+    @Override
+    public void made(Tenure<C, R> of, LocalNode<C, R> member) {
+        member.beforeHandover(over ->
+                Flux.fromIterable(drains).flatMap(drain -> drain.apply(over)).then());
+        instance.signals().post(() -> members.set(Optional.of(member)));
+        member.leadership().subscribe(this::show, instance.lifecycle()::fail);
+        member.ready().subscribe(nothing -> {}, endedBefore -> {}, () -> hasCaughtUp(of));
+        if (isLeaving) { // it was told between its decision and now
+            member.ready().then(member.prepareToStop()).subscribe(nothing -> {}, endedBefore -> {});
+        }
+    }
+
+    private void show(Leadership ofMember) {
+        highestTerm = Math.max(highestTerm(), ofMember.term());
+        Leadership now = risen(ofMember);
+        if (!now.equals(shown)) {
+            shown = now;
+            leaderships.set(now);
+        }
+    }
+
+    /** A new member begins in term 0, until it hears from a leader. */
+    private Leadership risen(Leadership ofMember) {
+        return ofMember.leaderId() == null && ofMember.term() < highestTerm ? withoutLeader(highestTerm) : ofMember;
+    }
+
+    private Leadership withoutLeader(long term) {
+        return new Leadership(instance.settings().groupId(), term, Role.FOLLOWER, null);
+    }
+
+    private void hasCaughtUp(Tenure<C, R> of) {
+        LocalNode<C, R> member = of.serving();
+        if (member == null) {
+            return;
+        }
+        GroupBegan now = describe(Origins.of(member.applier().view().roster()), of.id());
+        GroupBegan before = group;
+        boolean isNew = before == null || !before.id().equals(now.id());
+        records.readiness().caughtUp();
+        if (isNew) {
+            group = now;
+            LOG.info(
+                    "{} belongs to the group that {} bootstrapped at {}, {}",
+                    instance.logPrefix(of.id()),
+                    now.founderId(),
+                    now.time(),
+                    now.origin().description());
+        }
+        instance.lifecycle().becameReady();
+        caughtUp.set(of.id());
+        if (isNew) {
+            groups.set(now);
+        }
+    }
+
+    static GroupBegan describe(GroupOrigin origin, String ownId) {
+        return new GroupBegan(
+                Instant.ofEpochMilli(origin.getTimeMillis()),
+                origin.getFirstTerm(),
+                origin.getSource().isEmpty() ? GroupBegan.Origin.EMPTY : GroupBegan.Origin.SURVIVOR,
+                origin.getFounder(),
+                origin.getFounder().equals(ownId));
+    }
+
+    @Override
+    public Mono<Void> cancelWork() {
+        return Flux.defer(() -> {
+                    caughtUp.set("");
+                    return Flux.fromIterable(endHooks);
+                })
+                .flatMap(
+                        hook -> Mono.defer(hook)
+                                .doOnError(error ->
+                                        LOG.error("{} failed to cancel work", instance.logPrefix(tenure.id()), error))
+                                .onErrorComplete(),
+                        Integer.MAX_VALUE)
+                .subscribeOn(instance.signals())
+                .then();
+    }
+
+    @Override
+    public long highestTerm() {
+        return highestTerm;
+    }
+
+    @Override
+    public boolean isLeaving() {
+        return isLeaving;
+    }
+
+    @Override
+    public DiscoveryStatus status() {
+        Tenure<C, R> now = tenure;
+        return new DiscoveryStatus(
+                now.phase(),
+                now.id(),
+                records.listing().address(),
+                records.readiness().isReady(),
+                records.listing().latest(),
+                records.reports().waitsFor(),
+                group,
+                records.machines().files());
+    }
+
+    /** The status of the member, with the alarms of the search. */
+    RaftStatus raftStatus() {
+        LocalNode<C, R> member = tenure.member();
+        List<Alarm> alarms = records.reports().alarms();
+        if (member == null) {
+            return new RaftStatus(withoutLeader(highestTerm), 0, 0, 0, 0, List.of(), alarms, null, instance.nanoTime());
+        }
+        RaftStatus status = member.status();
+        return new RaftStatus(
+                risen(status.leadership()),
+                status.firstIndex(),
+                status.lastIndex(),
+                status.commitIndex(),
+                status.appliedIndex(),
+                status.peers(),
+                Stream.concat(status.alarms().stream(), alarms.stream()).toList(),
+                status.timers(),
+                status.parts(),
+                status.takenNanos());
+    }
+
+    @Override
+    public Flux<GroupBegan> groups() {
+        return groups.flux();
+    }
+
+    @Override
+    public Flux<String> memberships() {
+        return caughtUp.flux().filter(id -> !id.isEmpty());
+    }
+
+    @Override
+    public Disposable onMembershipEnd(Supplier<? extends Mono<?>> cancelWork) {
+        endHooks.add(cancelWork);
+        return () -> endHooks.remove(cancelWork);
+    }
+
+    Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
+        drains.add(drain);
+        return () -> drains.remove(drain);
+    }
+
+    @Override
+    public Mono<Void> bootstrapWithout(String address) {
+        Mono<Void> waived = Mono.<Void>fromRunnable(() -> {
+                    String leader = raftStatus().leadership().leaderId();
+                    if (leader != null) {
+                        throw RaftException.Rejected.notAppended("the group waits for nobody: " + leader + " leads");
+                    }
+                    records.waivers().add(address);
+                })
+                .subscribeOn(instance.control());
+        return instance.lifecycle().whileRunning(() -> waived).publishOn(instance.signals());
+    }
+
+    Flux<Leadership> leadership() {
+        return leaderships.flux();
+    }
+
+    /** What each member shows, one member after another; {@code before} until there is the first one. */
+    <T> Flux<T> ofEachMember(Function<LocalNode<C, R>, Flux<T>> stream, Flux<T> before) {
+        return members.flux().switchMap(member -> member.map(stream).orElse(before));
+    }
+
+    Tenure<C, R> tenure() {
+        return tenure;
+    }
+
+    String whyNoGroup() {
+        return records.reports().whyNoGroup();
+    }
+}

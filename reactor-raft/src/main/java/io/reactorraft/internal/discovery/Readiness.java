@@ -1,0 +1,60 @@
+package io.reactorraft.internal.discovery;
+
+import java.time.Duration;
+
+/**
+ * Decides when a rollout may go on: once the instance is listed, and has caught up if there is a leader. It cannot wait for a bootstrap,
+ * since old instances that never answer stay until new ones are ready.
+ *
+ * <p><b>Threads.</b> The control queue; {@link #isReady} and {@link #caughtUp} on any thread.
+ */
+final class Readiness {
+
+    /** An election, or the first slow connections of a process, must not pass for a group without a leader. */
+    static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private static final int PATIENT_ROUNDS = 3;
+
+    private final Instance instance;
+    private final Listing listing;
+    private long leaderlessNanos;
+    private int leaderlessRounds;
+    private volatile boolean hasCaughtUp;
+    private volatile boolean hasNobodyToFollow;
+
+    Readiness(Instance instance, Listing listing) {
+        this.instance = instance;
+        this.listing = listing;
+    }
+
+    /**
+     * A round has found no leader.
+     *
+     * @param isCertain whether all listed instances have answered that they have no group
+     */
+    void noLeader(boolean isCertain) {
+        long now = instance.nanoTime();
+        if (leaderlessRounds == 0) {
+            leaderlessNanos = now;
+        }
+        leaderlessRounds = Math.min(PATIENT_ROUNDS, leaderlessRounds + 1);
+        boolean isLong = leaderlessRounds == PATIENT_ROUNDS && now - leaderlessNanos >= PATIENCE.toNanos();
+        if (listing.wasListed() && (isCertain || isLong)) {
+            hasNobodyToFollow = true;
+        }
+    }
+
+    void leaderFound() {
+        leaderlessRounds = 0;
+    }
+
+    void caughtUp() {
+        hasCaughtUp = true;
+    }
+
+    boolean isReady() {
+        return listing.wasOverdue()
+                || hasNobodyToFollow
+                || (hasCaughtUp && (listing.wasListed() || instance.settings().isStandalone()));
+    }
+}

@@ -1,0 +1,15 @@
+package io.reactorraft.internal.discovery;
+
+/** What an instance knows across its memberships. Each component says on which threads it may be used. */
+record Records(Listing listing, Waivers waivers, Readiness readiness, KeptMachines machines, Reports reports) {
+
+    static Records of(Instance instance) {
+        Listing listing = new Listing(instance);
+        return new Records(
+                listing,
+                new Waivers(instance, listing),
+                new Readiness(instance, listing),
+                new KeptMachines(instance),
+                new Reports(instance, listing));
+    }
+}

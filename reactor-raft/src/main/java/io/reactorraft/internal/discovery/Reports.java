@@ -1,0 +1,118 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.DiscoveryStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Says why the instance waits, and that two groups have met: as alarms, and in the log whenever the reason changes.
+ *
+ * <p><b>Threads.</b> The control queue; the getters on any thread.
+ */
+final class Reports {
+
+    /** How long the alarm lasts after two groups have met. */
+    static final Duration TWO_GROUPS_LIFE = Duration.ofMinutes(1);
+
+    /** Addresses that one alarm explains. The status has all of them. */
+    static final int MAX_EXPLAINED = 5;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Reports.class);
+
+    private final Instance instance;
+    private final Listing listing;
+    private volatile List<DiscoveryStatus.Wait> waits = List.of();
+    private volatile @Nullable Alarm waiting;
+    private volatile @Nullable Meeting meeting;
+    private Optional<Alarm> loggedOfList = Optional.empty();
+
+    private record Meeting(Alarm alarm, long nanos) {}
+
+    Reports(Instance instance, Listing listing) {
+        this.instance = instance;
+        this.listing = listing;
+    }
+
+    /**
+     * The instance has no group.
+     *
+     * @param own what the instance itself waits for, as a sentence; empty: nothing
+     * @param isExpected whether the wait is part of every start
+     */
+    void waits(String id, String own, List<DiscoveryStatus.Wait> addresses, boolean isExpected) {
+        List<String> sentences = new ArrayList<>(List.of("has no group."));
+        if (!own.isEmpty()) {
+            sentences.add(own);
+        }
+        addresses.stream().limit(MAX_EXPLAINED).forEach(each -> sentences.add(each.reason()));
+        if (addresses.size() > MAX_EXPLAINED) {
+            sentences.add("It waits for " + (addresses.size() - MAX_EXPLAINED) + " more addresses.");
+        }
+        Alarm now = new Alarm(Alarm.Kind.NOT_FOUNDED, String.join(" ", sentences));
+        if (!now.equals(waiting)) {
+            if (isExpected) {
+                LOG.info("{} {}", instance.logPrefix(id), now.message());
+            } else {
+                LOG.warn("{} {}", instance.logPrefix(id), now.message());
+            }
+        }
+        waits = List.copyOf(addresses);
+        waiting = now;
+    }
+
+    void waitsNoLonger() {
+        waits = List.of();
+        waiting = null;
+    }
+
+    /** After each look-up. */
+    void lookedUp(String id) {
+        Optional<Alarm> now = listing.alarm();
+        if (!now.equals(loggedOfList)) {
+            now.ifPresent(alarm -> LOG.warn("{} {}", instance.logPrefix(id), alarm.message()));
+        }
+        loggedOfList = now;
+    }
+
+    /** {@code outcome} says what becomes of the two groups. */
+    void twoGroups(String id, String outcome) {
+        Alarm now = new Alarm(
+                Alarm.Kind.TWO_GROUPS,
+                "has met a second group, so a running instance was missing from the list or was waived. " + outcome);
+        if (!twoGroups().equals(Optional.of(now))) {
+            LOG.error("{} {}", instance.logPrefix(id), now.message());
+        }
+        meeting = new Meeting(now, instance.nanoTime());
+    }
+
+    private Optional<Alarm> twoGroups() {
+        return Optional.ofNullable(meeting)
+                .filter(met -> instance.nanoTime() - met.nanos() < TWO_GROUPS_LIFE.toNanos())
+                .map(Meeting::alarm);
+    }
+
+    List<DiscoveryStatus.Wait> waitsFor() {
+        return waits;
+    }
+
+    List<Alarm> alarms() {
+        return Stream.of(listing.alarm(), Optional.ofNullable(waiting), twoGroups())
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** Why a request cannot be served. */
+    String whyNoGroup() {
+        return listing.alarm()
+                .or(() -> Optional.ofNullable(waiting))
+                .map(alarm -> "this instance " + alarm.message())
+                .orElse("this instance does not have the state of a group yet");
+    }
+}

@@ -1,0 +1,157 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.DiscoveryStatus;
+import io.reactorraft.internal.directory.Advice;
+import io.reactorraft.proto.GroupOrigin;
+import io.reactorraft.proto.SearchNote;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * The rounds of an instance without a group: look the list up, ask every address, and then join a group, bootstrap one, or wait.
+ *
+ * <p><b>Threads.</b> The control queue.
+ */
+final class Search {
+
+    static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final Instance instance;
+    private final Records records;
+    private final String id;
+    private final BootstrapRule rule;
+    private final Supplier<SearchNote> own;
+    private boolean hasDecided;
+
+    /** What ends a search. */
+    sealed interface Decision {}
+
+    /** @param seeds members of the group that know its leader */
+    record Join(GroupOrigin group, List<String> seeds) implements Decision {}
+
+    /** @param others what the other instances have said */
+    record Bootstrap(List<SearchNote> others) implements Decision {}
+
+    /** {@code own} is what this instance says of itself at the moment. */
+    Search(Instance instance, Records records, String id, BootstrapRule rule, Supplier<SearchNote> own) {
+        this.instance = instance;
+        this.records = records;
+        this.id = id;
+        this.rule = rule;
+        this.own = own;
+    }
+
+    /** True from the very task that decides, so that no later answer says "I search". */
+    boolean hasDecided() {
+        return hasDecided;
+    }
+
+    Mono<Decision> run(Questions questions) {
+        return Mono.defer(() -> round(questions)).repeatWhenEmpty(rounds -> rounds.concatMap(round -> pause()));
+    }
+
+    private Mono<Boolean> pause() {
+        return instance.pause(PAUSE).thenReturn(true);
+    }
+
+    private Mono<Decision> round(Questions questions) {
+        Listing listing = records.listing();
+        rule.beginRound(own.get(), instance.nanoTime());
+        return listing.lookUp()
+                .doOnTerminate(() -> records.reports().lookedUp(id))
+                .flatMap(list -> questions
+                        .ask(listing.others(list), own.get())
+                        .mapNotNull(answers -> decide(listing.namesThisInstance(list), answers)));
+    }
+
+    private @Nullable Decision decide(boolean isListed, List<Answer> all) {
+        all.stream().flatMap(each -> Stream.ofNullable(each.note())).forEach(records.waivers()::hear);
+        SearchNote self = own.get();
+        if (self.getPhase() == SearchNote.Phase.ENDS) {
+            return null;
+        }
+        Decision decision =
+                Answer.youngestGroup(all).map(group -> join(group, all)).orElse(null);
+        if (decision != null) {
+            records.readiness().leaderFound();
+        } else {
+            records.readiness()
+                    .noLeader(isListed
+                            && all.stream()
+                                    .allMatch(each ->
+                                            each.is(SearchNote.Phase.NOT_YET) || each.is(SearchNote.Phase.SEARCHES)));
+            List<Answer> answers = all.stream()
+                    .filter(each -> !records.waivers().excuses(each))
+                    .toList();
+            if (!rule.allows(self, isListed, answers, instance.nanoTime())) {
+                report(self, answers);
+                return null;
+            }
+            decision = new Bootstrap(answers.stream()
+                    .flatMap(each -> Stream.ofNullable(each.note()))
+                    .toList());
+        }
+        hasDecided = true;
+        records.reports().waitsNoLonger();
+        return decision;
+    }
+
+    /** Null while the group has no leader: nobody could let this instance in. */
+    private static @Nullable Decision join(GroupOrigin group, List<Answer> answers) {
+        List<String> seeds = answers.stream()
+                .filter(each -> each.hasLeader() && group.equals(each.group()))
+                .map(Answer::address)
+                .toList();
+        return seeds.isEmpty() ? null : new Join(group, seeds);
+    }
+
+    private void report(SearchNote self, List<Answer> answers) {
+        boolean hasSettled = self.getPhase() == SearchNote.Phase.SEARCHES;
+        List<DiscoveryStatus.Wait> waits = answers.stream()
+                .filter(each -> !BootstrapRule.agrees(each, self))
+                .filter(each ->
+                        hasSettled || !(each.is(SearchNote.Phase.NOT_YET) || each.is(SearchNote.Phase.SEARCHES)))
+                .sorted(Comparator.comparing(
+                        each -> each.note() != null)) // silence needs an operator, so it comes first
+                .map(each -> new DiscoveryStatus.Wait(each.address(), each.address() + " " + reason(each)))
+                .toList();
+        boolean isExpected = !hasSettled || answers.stream().allMatch(each -> each.note() != null);
+        records.reports().waits(id, ownReason(self, waits.isEmpty()), waits, isExpected);
+    }
+
+    private String ownReason(SearchNote self, boolean allAgree) {
+        if (self.getPhase() != SearchNote.Phase.SEARCHES) {
+            return "It waits for its settle time of "
+                    + instance.settings().settle().toSeconds()
+                    + " s before it agrees to a bootstrap. No action is needed for that.";
+        }
+        if (self.getRank().getBarred()) {
+            return "The list did not name it within its settle time, so it bootstraps no group. On Kubernetes, set"
+                    + " publishNotReadyAddresses: true in the service. Then restart the instance.";
+        }
+        return allAgree && rule.isLate(instance.nanoTime())
+                ? "The look-up and the questions take too long for a bootstrap. Check how fast the discovery answers."
+                : "";
+    }
+
+    private static String reason(Answer answer) {
+        SearchNote note = answer.note();
+        String waive = " stop waiting for it (" + Advice.bootstrapWithout(answer.address()) + ").";
+        if (note == null) {
+            return "is listed and does not answer (" + answer.failure() + "). If an instance runs there, let the others"
+                    + " reach its port. If its machine is off, delete the pod, or" + waive;
+        }
+        return switch (note.getPhase()) {
+            case NOT_YET -> "has not been without a group for its settle time yet. If it keeps restarting," + waive;
+            case SEARCHES -> "ranks better, and bootstraps the group. If that takes long, see its health.";
+            case JOINS -> "is bootstrapping or joining a group. No action is needed.";
+            case MEMBER -> "belongs to a group that this instance cannot join now. If that takes long, see its health.";
+            case ENDS, UNRECOGNIZED -> "is stopping. If it hangs, end its process.";
+        };
+    }
+}

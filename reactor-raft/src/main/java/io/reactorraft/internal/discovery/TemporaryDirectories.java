@@ -1,0 +1,195 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.spi.StartRefusedException;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Keeps the files of an instance below one directory:
+ *
+ * <pre>
+ *   reactor-raft-PROCESS-ID/owner        locked while the membership lasts
+ *   reactor-raft-PROCESS-ID/data/        log and snapshots
+ *   reactor-raft-saved-ID-….zip          a saved state, which stays
+ * </pre>
+ *
+ * <p>A process that is killed leaves its directory behind, and a container that restarts would fill its volume. So each new membership
+ * removes the directories whose lock is free.
+ *
+ * <p><b>Threads.</b> Any. The work is done on Reactor's threads for blocking work.
+ */
+public final class TemporaryDirectories implements Workspace {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TemporaryDirectories.class);
+
+    private static final String PREFIX = "reactor-raft-";
+    private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]+\\.[0-9]+-[0-9a-f]{16}");
+    private static final String OWNER = "owner";
+
+    private final Path parent;
+    private final String ownPrefix;
+    private final Map<String, FileChannel> locks = new ConcurrentHashMap<>();
+
+    /** {@code parent} is made if it is missing; null: {@code java.io.tmpdir}. */
+    public TemporaryDirectories(@Nullable Path parent) {
+        this.parent = (parent == null ? Path.of(System.getProperty("java.io.tmpdir")) : parent).toAbsolutePath();
+        ProcessHandle process = ProcessHandle.current(); // a restarted container has the same pid
+        long started = process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
+        this.ownPrefix = PREFIX + process.pid() + "." + started + "-";
+    }
+
+    @Override
+    public Mono<Path> create(String id) {
+        return Mono.fromCallable(() -> createNow(id))
+                .onErrorMap(
+                        IOException.class,
+                        error -> new StartRefusedException(
+                                StartRefusedException.Kind.UNWRITABLE,
+                                "cannot make a temporary directory in " + parent + " (" + error
+                                        + "): mount a writable volume there, such as an emptyDir, or set another data directory",
+                                error))
+                .subscribeOn(Schedulers.boundedElastic());
+    }
+
+    private Path createNow(String id) throws IOException {
+        if (!Files.isDirectory(parent)) {
+            Files.createDirectories(parent);
+        }
+        Path directory = parent.resolve(ownPrefix + id);
+        if (parent.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createDirectory(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } else {
+            Files.createDirectory(directory);
+        }
+        FileChannel owner =
+                FileChannel.open(directory.resolve(OWNER), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        locks.put(id, owner);
+        owner.lock();
+        owner.write(ByteBuffer.wrap(new byte[] {'\n'})); // an empty file may not be locked yet
+        removeLeftovers(Files.getOwner(directory));
+        return Files.createDirectory(directory.resolve("data"));
+    }
+
+    /** Closing any channel to a file gives up the process's lock on it, so the directories of this process are not looked at. */
+    private void removeLeftovers(UserPrincipal user) {
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {
+            for (Path each : all) {
+                String name = each.getFileName().toString();
+                if (NAME.matcher(name).matches() && !name.startsWith(ownPrefix)) {
+                    removeIfAbandoned(each, user);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException unreadable) {
+            LOG.warn("cannot look for directories of killed processes in {}: {}", parent, unreadable.toString());
+        }
+    }
+
+    private static void removeIfAbandoned(Path directory, UserPrincipal user) {
+        try {
+            if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+                    || !Files.getOwner(directory).equals(user)) {
+                return;
+            }
+            try (FileChannel owner = FileChannel.open(directory.resolve(OWNER), StandardOpenOption.WRITE)) {
+                if (owner.size() == 0 || owner.tryLock() == null) {
+                    return;
+                }
+            }
+            delete(directory);
+            LOG.info("removed {}, which a killed process had left behind", directory);
+        } catch (IOException | UncheckedIOException | OverlappingFileLockException inUse) {
+            LOG.debug("leaves {} alone: {}", directory, inUse.toString());
+        }
+    }
+
+    @Override
+    public Mono<Void> remove(String id) {
+        return Mono.<Void>fromCallable(() -> {
+                    Path directory = parent.resolve(ownPrefix + id);
+                    FileChannel owner = locks.remove(id);
+                    try (owner) {
+                        delete(directory.resolve("data"));
+                    }
+                    delete(directory);
+                    return null;
+                })
+                .subscribeOn(Schedulers.boundedElastic());
+    }
+
+    private static void delete(Path directory) throws IOException {
+        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(each);
+            }
+        }
+    }
+
+    /** In the format of {@code SavedState}. Only the owner can read the file. */
+    @Override
+    public Mono<String> save(String id, SortedMap<String, Flux<ByteBuffer>> states) {
+        return Mono.fromCallable(() -> {
+                    Path file = Files.createTempFile(parent, PREFIX + "saved-" + id + "-", ".zip");
+                    try {
+                        write(file, states);
+                    } catch (IOException | RuntimeException failed) {
+                        Files.deleteIfExists(file);
+                        throw failed;
+                    }
+                    return file.toString();
+                })
+                .subscribeOn(Schedulers.boundedElastic());
+    }
+
+    private static void write(Path file, SortedMap<String, Flux<ByteBuffer>> states) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+                ZipOutputStream zip =
+                        new ZipOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)))) {
+            for (Map.Entry<String, Flux<ByteBuffer>> state : states.entrySet()) {
+                String folder = state.getKey().isEmpty() ? "application/" : "parts/" + state.getKey() + "/";
+                zip.putNextEntry(new ZipEntry(folder));
+                long number = 0;
+                for (ByteBuffer buffer : state.getValue().toIterable(1)) {
+                    byte[] bytes = new byte[buffer.remaining()];
+                    buffer.get(bytes);
+                    zip.putNextEntry(new ZipEntry(folder + number++));
+                    zip.write(bytes);
+                }
+            }
+            zip.finish();
+            zip.flush();
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,313 @@
+package io.reactorraft.internal.discovery;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.DiscoveryStatus;
+import io.reactorraft.GroupBegan;
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.state.Program;
+import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.proto.GroupOrigin;
+import io.reactorraft.proto.SearchNote;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.StartRefusedException;
+import java.util.EnumSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+
+/**
+ * One membership, from a new id to the removal of its directory:
+ *
+ * <pre>
+ *   find the own address ▶ open {@link Premises} ▶ {@link Search} ▶ run a member, with a {@link GroupWatch} ▶ end the member ▶ close
+ * </pre>
+ *
+ * <p><b>Threads.</b> The control queue; {@link #id}, {@link #phase}, {@link #member} and {@link #serving} on any thread.
+ */
+final class Tenure<C, R> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Tenure.class);
+
+    /** The group has refused this member. It may take another one from the same process. */
+    private static final Set<StartRefusedException.Kind> REFUSALS = EnumSet.of(
+            StartRefusedException.Kind.NOT_LET_IN,
+            StartRefusedException.Kind.ADDRESS,
+            StartRefusedException.Kind.WIPED,
+            StartRefusedException.Kind.FOREIGN,
+            StartRefusedException.Kind.LEFT_BEHIND);
+
+    private final Instance instance;
+    private final Records records;
+    private final Machines<C, R> machines;
+    private final Owner<C, R> owner;
+    private final SplittableRandom random;
+    private final String id;
+    private final Disposable.Swap answering = Disposables.swap();
+    private volatile @Nullable BootstrapRule rule;
+    private @Nullable Search search;
+    private volatile @Nullable Premises premises;
+    private volatile @Nullable LocalNode<C, R> member;
+    private volatile boolean isOver;
+
+    /** What a membership needs of the process that it belongs to. Called on the control queue. */
+    interface Owner<C, R> {
+
+        /** The instance has come as far as it can without other instances. */
+        void started();
+
+        /** The member is about to start. */
+        void made(Tenure<C, R> tenure, LocalNode<C, R> member);
+
+        /** Completes once all work that relied on the membership is cancelled. */
+        Mono<Void> cancelWork();
+
+        /** The highest term that the process has seen; 0: it never had a group. */
+        long highestTerm();
+
+        /** Whether the process stops soon. */
+        boolean isLeaving();
+    }
+
+    Tenure(Instance instance, Records records, Machines<C, R> machines, Owner<C, R> owner, SplittableRandom random) {
+        this.instance = instance;
+        this.records = records;
+        this.machines = machines;
+        this.owner = owner;
+        this.random = random;
+        this.id = HexFormat.of().toHexDigits(random.nextLong());
+    }
+
+    /** Opens directory and port, as soon as the own address is known. {@code settledNanos}: when the settle time is over. */
+    Mono<Premises> open(long settledNanos) {
+        rule = new BootstrapRule(settledNanos, instance.settings().settle());
+        Mono<String> address = Mono.fromSupplier(records.listing()::address);
+        Mono<String> lookedUp =
+                records.listing().lookUp().then(address).switchIfEmpty(Mono.fromRunnable(this::waitsToBeListed));
+        return address.switchIfEmpty(lookedUp.repeatWhenEmpty(rounds ->
+                        rounds.concatMap(round -> instance.pause(Search.PAUSE).thenReturn(round))))
+                .flatMap(own -> {
+                    Premises opened = new Premises(instance, id, own);
+                    premises = opened;
+                    byte[] bootId = new byte[16];
+                    random.nextBytes(bootId);
+                    return opened.open(ByteString.copyFrom(bootId)).thenReturn(opened);
+                });
+    }
+
+    private void waitsToBeListed() {
+        records.reports().lookedUp(id);
+        records.reports().waits(id, "It waits until the list names an address of this machine.", List.of(), true);
+        owner.started();
+    }
+
+    /** Completes once the membership is over and the next one may begin. Fails if the node cannot go on. */
+    Mono<Void> run(Premises opened) {
+        if (instance.settings().isStandalone()) {
+            return enter(opened, new Search.Bootstrap(List.of()))
+                    .doOnNext(node -> owner.started())
+                    .flatMap(node -> node.closed().then(Mono.<Void>never()));
+        }
+        Search rounds = new Search(instance, records, id, Objects.requireNonNull(rule), this::note);
+        search = rounds;
+        Questions questions = new Questions(instance, opened.services().transport(), this::answer);
+        answering.update(questions.open());
+        owner.started();
+        return rounds.run(questions)
+                .flatMap(decision -> enter(opened, decision))
+                .flatMap(node -> Mono.firstWithSignal(
+                                endOf(node), new GroupWatch(instance, records, node, this::note).run(questions))
+                        .flatMap(farewell -> giveUp(node, farewell)));
+    }
+
+    private Mono<LocalNode<C, R>> enter(Premises opened, Search.Decision decision) {
+        Mono<Void> prepared;
+        List<String> seeds;
+        if (decision instanceof Search.Join join) {
+            LOG.info(
+                    "{} joins the group that {} bootstrapped",
+                    instance.logPrefix(id),
+                    join.group().getFounder());
+            prepared = save(join.group());
+            seeds = join.seeds();
+        } else {
+            FirstSnapshot first = new FirstSnapshot(
+                    instance, records.machines().held(), note(), ((Search.Bootstrap) decision).others());
+            prepared = first.write(opened.services(), opened.self()).doOnSuccess(done -> bootstrapped(first.origin()));
+            seeds = List.of();
+        }
+        return prepared.publishOn(instance.control()).then(Mono.defer(() -> {
+            NodeThreads threads = instance.threads().ofMember(opened.services().transport(), random.nextLong());
+            LocalNode<C, R> node = new LocalNode<>(opened.settings(seeds), opened.services(), machines, threads);
+            member = node;
+            owner.made(this, node);
+            // If the start fails, closed() tells why.
+            return node.start().onErrorComplete().thenReturn(node).publishOn(instance.control());
+        }));
+    }
+
+    private void bootstrapped(GroupOrigin origin) {
+        GroupBegan.Origin state = Memberships.describe(origin, id).origin();
+        instance.count(state == GroupBegan.Origin.EMPTY ? Metric.BOOTSTRAPS_EMPTY : Metric.BOOTSTRAPS_FROM_SURVIVOR);
+        if (instance.settings().isStandalone()) {
+            LOG.warn("{} is standalone: it leads a group of its own, which begins empty", instance.logPrefix(id));
+        } else {
+            LOG.warn("{} has bootstrapped a group. Its state is {}", instance.logPrefix(id), state.description());
+        }
+    }
+
+    private Mono<Void> save(GroupOrigin next) {
+        return records.machines()
+                .saveUnlessPartOf(next, id)
+                .doOnNext(outcome ->
+                        records.reports().twoGroups(id, "This instance has left the older group. " + outcome))
+                .then();
+    }
+
+    private Mono<GroupWatch.Farewell> endOf(LocalNode<C, R> node) {
+        return node.closed()
+                .map(ending -> "was removed from its group")
+                .onErrorResume(Tenure::isRefusal, error -> Mono.just("is refused by its group: " + error.getMessage()))
+                .map(reason -> new GroupWatch.Farewell(reason, null))
+                .publishOn(instance.control());
+    }
+
+    private static boolean isRefusal(Throwable error) {
+        return error instanceof RaftException.NotLeader
+                || (error instanceof StartRefusedException refused && REFUSALS.contains(refused.kind()));
+    }
+
+    /** The next group knows nothing of this one's locks. So the instance waits for the work and the apply thread without a limit. */
+    private Mono<Void> giveUp(LocalNode<C, R> node, GroupWatch.Farewell farewell) {
+        LOG.warn("{} {}. The process goes on, and searches for a group", instance.logPrefix(id), farewell.reason());
+        isOver = true;
+        instance.count(Metric.MEMBERSHIPS_ENDED);
+        records.reports()
+                .waits(
+                        id,
+                        "Its member " + farewell.reason()
+                                + ". It searches again once its held work and its state machine"
+                                + " have returned. If that takes long, take a thread dump.",
+                        List.of(),
+                        true);
+        node.groupMembers().abandon();
+        Mono<Void> signalled = Mono.<Void>empty().hide().subscribeOn(instance.signals());
+        GroupOrigin younger = farewell.yieldsTo();
+        return Mono.when(owner.cancelWork(), node.stop())
+                .then(signalled)
+                .then(node.applier().remains())
+                .publishOn(instance.control())
+                .doOnNext(records.machines()::take)
+                .then(younger == null ? Mono.empty() : save(younger))
+                .doOnSuccess(done -> forgetPeers(node));
+    }
+
+    private void forgetPeers(LocalNode<C, R> node) {
+        node.membership()
+                .members()
+                .forEach(peer ->
+                        instance.services().metrics().forget(instance.settings().groupId(), peer.id()));
+    }
+
+    /** Stops the member in order, if it still runs, and closes everything. Never fails. */
+    Mono<Void> close() {
+        return Mono.defer(() -> {
+            isOver = true;
+            LocalNode<C, R> node = member;
+            Premises opened = premises;
+            return (node == null ? Mono.<Void>empty() : node.stop())
+                    .then(Mono.fromRunnable(answering::dispose))
+                    .then(opened == null ? Mono.empty() : opened.close());
+        });
+    }
+
+    private SearchNote answer(SearchNote asker) {
+        SearchNote own = note();
+        Objects.requireNonNull(rule).asked(own, asker);
+        if (!own.getHasLeader()) {
+            records.waivers().hear(asker);
+        }
+        return own;
+    }
+
+    private SearchNote note() {
+        Program program = machines.program();
+        boolean isBarred = records.listing().wasOverdue() && owner.highestTerm() == 0;
+        SearchNote.Builder note = SearchNote.newBuilder()
+                .setPhase(toldPhase())
+                .setRank(records.machines().rank().setId(id).setBarred(isBarred))
+                .setTerm(owner.highestTerm())
+                .setStateVersion(program.stateVersion())
+                .addAllParts(program.parts())
+                .addAllWaived(records.waivers().told());
+        LocalNode<C, R> node = member;
+        if (node != null && note.getPhase() == SearchNote.Phase.MEMBER) {
+            note.setGroup(Origins.of(node.applier().view().roster()))
+                    .setHasLeader(node.status().leadership().leaderId() != null);
+        }
+        return note.build();
+    }
+
+    private SearchNote.Phase toldPhase() {
+        DiscoveryStatus.Phase phase = phase();
+        return switch (phase) {
+            case UNLISTED, SETTLING, SEARCHING -> {
+                if (search != null && search.hasDecided()) {
+                    yield SearchNote.Phase.JOINS;
+                }
+                if (owner.isLeaving()) {
+                    yield SearchNote.Phase.ENDS;
+                }
+                yield phase == DiscoveryStatus.Phase.SEARCHING ? SearchNote.Phase.SEARCHES : SearchNote.Phase.NOT_YET;
+            }
+            case JOINING -> SearchNote.Phase.JOINS;
+            case MEMBER -> SearchNote.Phase.MEMBER;
+            case ENDING -> SearchNote.Phase.ENDS;
+        };
+    }
+
+    DiscoveryStatus.Phase phase() {
+        BootstrapRule begun = rule;
+        if (isOver) {
+            return DiscoveryStatus.Phase.ENDING;
+        }
+        if (member != null) {
+            return serving() == null ? DiscoveryStatus.Phase.JOINING : DiscoveryStatus.Phase.MEMBER;
+        }
+        if (begun == null || premises == null) {
+            return DiscoveryStatus.Phase.UNLISTED;
+        }
+        // The rank is final only once the list has named the instance, or has failed to.
+        boolean isRanked = records.listing().wasListed() || records.listing().wasOverdue();
+        return isRanked && begun.hasSettled(instance.nanoTime())
+                ? DiscoveryStatus.Phase.SEARCHING
+                : DiscoveryStatus.Phase.SETTLING;
+    }
+
+    String id() {
+        return id;
+    }
+
+    /** The member's node, in whatever state; null during the search. */
+    @Nullable
+    LocalNode<C, R> member() {
+        return member;
+    }
+
+    /** The member's node while it may take requests. Before its first snapshot, the state machines hold another group's state. */
+    @Nullable
+    LocalNode<C, R> serving() {
+        LocalNode<C, R> node = member;
+        return node == null || isOver || node.applier().view().index() == 0 ? null : node;
+    }
+}

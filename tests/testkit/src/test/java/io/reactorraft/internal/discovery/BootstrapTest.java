@@ -1,0 +1,202 @@
+package io.reactorraft.internal.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Discovery;
+import io.reactorraft.Ending;
+import io.reactorraft.GroupBegan;
+import io.reactorraft.Member;
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.discovery.Deployment.Pod;
+import io.reactorraft.spi.Metric;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+
+@DisplayName("Instances with a discovery")
+class BootstrapTest {
+
+    private final Deployment pods = new Deployment();
+
+    @Test
+    void bootstrapOneEmptyGroupOnceTheLastOneHasSettled() {
+        Pod first = pods.start();
+        pods.pass(Duration.ofSeconds(5));
+        List<Pod> all = List.of(first, pods.start(), pods.start());
+
+        pods.pass(Deployment.SETTLE.minusMillis(1));
+        assertThat(all).noneMatch(Pod::leads);
+        assertThat(first.alarm(Alarm.Kind.NOT_FOUNDED)).contains("10.0.0.2:7001 has not been without a group");
+        pods.awaitGroup(all);
+
+        GroupBegan began = first.groups.get(0);
+        assertThat(began.origin()).isEqualTo(GroupBegan.Origin.EMPTY);
+        assertThat(all)
+                .allSatisfy(
+                        pod -> assertThat(pod.groups).extracting(GroupBegan::id).containsExactly(began.id()));
+        assertThat(all).filteredOn(pod -> pod.groups.get(0).byThisInstance()).hasSize(1);
+        assertThat(all).allSatisfy(pod -> assertThat(pod.node.status().alarms()).isEmpty());
+        assertThat(pods.leader().node.status().leadership().term())
+                .isGreaterThan(began.time().toEpochMilli());
+        assertThat(pods.counts).containsEntry(Metric.BOOTSTRAPS_EMPTY, 1L);
+    }
+
+    @Test
+    void joinARunningGroupWithoutSettlingAndAreReadyOnceTheyHaveCaughtUp() {
+        pods.await(pods.bootstrap(1).get(0).node.propose("kept"));
+        Pod newcomer = pods.add(1);
+        long before = pods.time.now(TimeUnit.MILLISECONDS);
+
+        pods.start(newcomer);
+        pods.until(() -> newcomer.group().status().readyToServe());
+
+        assertThat(newcomer.state.words).containsExactly("kept");
+        assertThat(pods.time.now(TimeUnit.MILLISECONDS) - before).isLessThan(3_000);
+    }
+
+    @Test
+    void waitForASilentAddressUntilAnyOfThemIsToldNotTo() {
+        pods.listed.add("10.9.9.9:7001");
+        List<Pod> all = List.of(pods.start(), pods.start());
+        Pod worse = all.stream().max(Comparator.comparing(pod -> pod.node.id())).orElseThrow();
+        pods.pass(Deployment.SETTLE.multipliedBy(3));
+
+        assertThat(all)
+                .noneMatch(Pod::leads)
+                .allMatch(pod -> pod.group().status().readyToServe());
+        assertThat(worse.alarm(Alarm.Kind.NOT_FOUNDED))
+                .contains("10.9.9.9:7001 is listed and does not answer", "bootstrapWithout(\"10.9.9.9:7001\")");
+        assertThatThrownBy(() -> pods.await(worse.node.propose("early")))
+                .cause()
+                .isInstanceOf(RaftException.NotLeader.class)
+                .hasMessageContaining("10.9.9.9:7001");
+        assertThatThrownBy(() -> pods.await(worse.group().bootstrapWithout("10.9.9.8")))
+                .hasMessageContaining("10.9.9.9:7001");
+
+        pods.await(worse.group().bootstrapWithout(" 10.9.9.9 "));
+        pods.awaitGroup(all);
+
+        assertThatThrownBy(() -> pods.await(worse.group().bootstrapWithout("10.9.9.9")))
+                .hasMessageContaining("waits for nobody");
+    }
+
+    @Test
+    void forgetAWaiverInTime() {
+        pods.listed.addAll(List.of("10.9.9.8:7001", "10.9.9.9:7001"));
+        List<Pod> all = List.of(pods.start(), pods.start());
+        pods.await(all.get(0).group().bootstrapWithout("10.9.9.9"));
+
+        pods.pass(Waivers.LIFE.plus(Deployment.SETTLE));
+        pods.listed.remove("10.9.9.8:7001");
+        pods.pass(Deployment.SETTLE);
+
+        assertThat(all).noneMatch(Pod::leads);
+    }
+
+    @Test
+    void thatAreListedOnlyOnceTheyAreReadyNeverBootstrap() {
+        Pod pod = pods.add(1);
+        pods.listed.clear();
+        pods.start(pod);
+
+        pods.pass(Deployment.SETTLE.minusSeconds(1));
+        assertThat(pod.group().status().readyToServe()).isFalse();
+        pods.until(() -> pod.group().status().readyToServe());
+        assertThat(pod.alarm(Alarm.Kind.NOT_LISTED)).contains(pod.address, "publishNotReadyAddresses");
+        pods.listed.add(pod.address);
+        pods.pass(Deployment.SETTLE.multipliedBy(3));
+
+        assertThat(pod.leads()).isFalse();
+        assertThat(pod.alarm(Alarm.Kind.NOT_FOUNDED)).contains("publishNotReadyAddresses");
+    }
+
+    @Test
+    void sayWhatIsWrongWithTheListAndGoOnOnceItWorks() {
+        Pod pod = pods.add(1);
+        Discovery sound = pod.list;
+        pods.start(pod);
+        Set<String> tooMany = IntStream.rangeClosed(0, Listing.MAX_ADDRESSES)
+                .mapToObj(port -> "host:" + port)
+                .collect(Collectors.toSet());
+        Map<String, Discovery> broken = Map.of(
+                "server failure", () -> Mono.error(new IllegalStateException("server failure")),
+                "no answer within 4 s", Mono::never,
+                "without a list", Mono::empty,
+                "more than 1024", () -> Mono.just(tooMany),
+                "'10.0.0.1', which is not host:port", () -> Mono.just(Set.of("10.0.0.1")));
+
+        broken.forEach((reason, list) -> {
+            pod.list = list;
+            pods.pass(Deployment.SETTLE);
+            assertThat(pod.alarm(Alarm.Kind.NOT_LISTED)).contains(reason);
+            assertThat(pod.leads()).isFalse();
+        });
+        pod.list = sound;
+
+        pods.until(pod::leads);
+        assertThat(pod.node.status().alarms()).isEmpty();
+    }
+
+    @Test
+    void ofTwoVersionsBeginWithTheOneThatAllKnow() {
+        for (int newer = 0; newer < 2; newer++) { // one of the two is the founder
+            Deployment mixed = new Deployment();
+            List<Pod> all = List.of(mixed.start(mixed.add(2 - newer)), mixed.start(mixed.add(1 + newer)));
+            mixed.awaitGroup(all);
+            mixed.pass(Duration.ofSeconds(35));
+
+            assertThat(mixed.await(mixed.leader().node.propose("word")).result())
+                    .isEqualTo("version 1");
+            assertThat(all)
+                    .allSatisfy(pod -> assertThat(pod.node.status().alarms()).isEmpty());
+        }
+    }
+
+    @Test
+    void refuseChangesOfTheMembersByHand() {
+        Pod pod = pods.bootstrap(1).get(0);
+
+        assertThatThrownBy(() -> pods.await(pod.node.membership().add(Member.voter("x", "x:1"))))
+                .hasMessageContaining("manages its members by itself");
+    }
+
+    @Test
+    void stopInEveryPhaseAndLeaveNoDirectory() {
+        Pod unstarted = pods.add(1);
+        pods.await(unstarted.node.stop());
+        pods.listed.clear();
+        Pod searching = pods.start();
+        pods.await(searching.node.stop());
+        pods.listed.clear();
+        Pod member = pods.bootstrap(1).get(0);
+        List<String> calls = new ArrayList<>();
+        CompletableFuture<Void> work = member.node
+                .whileLeader(leadership -> Mono.never().doOnCancel(() -> calls.add("cancelled")))
+                .then()
+                .toFuture();
+
+        pods.await(member.node.stop());
+
+        assertThat(work).isCompleted();
+        assertThat(calls).containsExactly("cancelled");
+        assertThat(pods.directories).isEmpty();
+        assertThat(pods.pods).allSatisfy(pod -> {
+            assertThat(pods.await(pod.node.closed())).isEqualTo(Ending.STOPPED);
+            assertThat(pods.await(pod.node.leadership().last()).leaderId()).isNull();
+            assertThatThrownBy(() -> pods.await(pod.node.propose("late")))
+                    .hasCauseInstanceOf(RaftException.Stopped.class);
+        });
+    }
+}
