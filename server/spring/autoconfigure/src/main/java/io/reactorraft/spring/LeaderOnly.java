@@ -10,11 +10,13 @@ import java.lang.annotation.Target;
  * The method runs only on the instance that leads. On a class, it holds for all methods that other classes can call.
  *
  * <p>With a name, as in {@code @LeaderOnly("invoices")}, the instance is meant that has the leadership of this name. So the jobs of an
- * application are spread over its instances. This needs the library {@code reactor-raft-coordination}. The name may have placeholders
- * and expressions, as in {@code @LeaderOnly("sync-${region}")}.
+ * application are spread over its instances. The name may have placeholders and expressions, as in {@code @LeaderOnly("sync-${region}")}.
  *
- * <p>Elsewhere a call does nothing: it returns null, an empty {@code Optional}, or a publisher that completes empty. So it
- * suits {@code @Scheduled} methods, of which one instance then does the work.
+ * <p>Elsewhere a call does nothing: it returns null, an empty {@code Optional}, or a publisher that completes empty.
+ *
+ * <p>With {@code @Scheduled}, the method is a job that the group remembers: each firing begins at most once, and a firing that was due
+ * while nobody led is made up. {@code CurrentFiring} tells the scheduled time and a fencing token. A group with fixed members remembers jobs
+ * only with {@code reactor-raft.jobs.memory=true}. Without the memory, each instance has its own timer, and the leader's calls do the work.
  *
  * <p>A returned publisher is subscribed only while this instance leads, and is cancelled when it loses leadership. A method that
  * returns no publisher runs to its end even if leadership is lost meanwhile. Two instances may therefore overlap: where that does
@@ -32,4 +34,22 @@ public @interface LeaderOnly {
 
     /** The name of the leadership that the method needs. Empty: that of the whole group. */
     String value() default "";
+
+    /**
+     * The id by which the group remembers the job of a {@code @Scheduled} method. Empty: the names of the bean and the method, as in {@code
+     * invoices.send}. May have placeholders and expressions.
+     */
+    String jobId() default "";
+
+    /**
+     * How late a firing may begin, with a unit, as in {@code 30m}. A later firing is reported as missed. Empty: one hour for a cron
+     * expression, and no limit for a fixed delay or rate. May have placeholders and expressions.
+     */
+    String maxLateness() default "";
+
+    /** How often a run is repeated if it was broken off, as by the death of its instance: 0 to 10. A run that threw is not repeated. */
+    int repeats() default 0;
+
+    /** False: the group does not remember this job. The job then costs no writes, and a firing may be lost or run twice. */
+    boolean remember() default true;
 }

@@ -13,6 +13,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
@@ -23,7 +24,9 @@ import org.springframework.core.annotation.Order;
 @ConditionalOnClass(Coordination.class)
 @Conditional(OnCoordination.class)
 @ConditionalOnBean(Instance.class)
+@EnableConfigurationProperties(CoordinationProperties.class)
 public class RaftCoordinationAutoConfiguration {
+    static final String PART = "coordination";
 
     /**
      * Adds the part also if the application has a {@link Coordination} of its own, since all members need the same parts. The state is no
@@ -33,7 +36,7 @@ public class RaftCoordinationAutoConfiguration {
     @Order(Integer.MIN_VALUE)
     @ConditionalOnBean(NodeRunner.class)
     RaftNodeBuilderCustomizer raftCoordinationPart() {
-        return builder -> builder.part("coordination", Coordination.state());
+        return builder -> builder.part(PART, Coordination.state());
     }
 
     /**
@@ -44,8 +47,8 @@ public class RaftCoordinationAutoConfiguration {
     @Lazy
     @ConditionalOnMissingBean
     @ConditionalOnBean(NodeRunner.class)
-    Coordination raftCoordination(NodeRunner runner, RaftNode<?, ?> node) {
-        return Coordination.of(node);
+    Coordination raftCoordination(NodeRunner runner, RaftNode<?, ?> node, CoordinationProperties properties) {
+        return Coordination.of(node, properties.sessionTime());
     }
 
     /**

@@ -33,7 +33,7 @@ public final class JobLeadership implements NamedLeaderships.Candidate {
     private volatile @Nullable Term term;
 
     /** The leadership from a grant until its loss. {@code over} completes on the thread that loses it, which waits for subscribers. */
-    private record Term(Grant grant, Sinks.Empty<Void> over) {
+    record Term(Grant grant, Sinks.Empty<Void> over) {
 
         /** The work is cancelled on that thread. Its caller is told elsewhere, since other calls wait for the thread. */
         Flux<Object> guard(Flux<Object> work) {

@@ -4,8 +4,10 @@ import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,8 @@ public final class LeaderGuards {
     private final Supplier<@Nullable NamedLeaderships> library;
     private final Guard group;
     private final Map<String, Guard> named = new ConcurrentHashMap<>();
+    private final Map<String, Integer> jobsByName = new HashMap<>();
+    private final Set<Mono<Void>> jobs = ConcurrentHashMap.newKeySet();
     private volatile CallListener listener = (method, runs) -> {};
     private State state = State.WAITING;
 
@@ -52,6 +56,45 @@ public final class LeaderGuards {
         String name = names.of(text);
         Guard known = name.isEmpty() ? group : named.get(name);
         return known == null ? add(name) : known;
+    }
+
+    /** The name of the leadership, for the text in the annotation. Empty: that of the group. */
+    String nameOf(String text) {
+        return names.of(text);
+    }
+
+    /** A remembered job stands for the named leadership from now on, until {@link #removeJob}. Other calls go by {@code movable}. */
+    Guard addJob(String text, RequiredLeadership movable) {
+        Guard standing = of(text);
+        Guard shared = new Guard(movable, standing.calls, standing.candidate);
+        synchronized (this) {
+            named.put(names.of(text), shared);
+            jobsByName.merge(names.of(text), 1, Integer::sum);
+        }
+        return shared;
+    }
+
+    /** Leaves the standing to the jobs of this name, so that the group can move the leadership. */
+    synchronized void leaveToJobs(String text) {
+        NamedLeaderships.Candidate candidate = of(text).candidate;
+        if (candidate != null && state == State.STANDING && jobsByName.containsKey(names.of(text))) {
+            candidate.withdraw();
+        }
+    }
+
+    /** Other methods may still need the leadership. */
+    synchronized void removeJob(String text) {
+        NamedLeaderships.Candidate candidate = of(text).candidate;
+        Integer left = jobsByName.computeIfPresent(names.of(text), (name, count) -> count == 1 ? null : count - 1);
+        if (candidate != null && state == State.STANDING && left == null) {
+            candidate.stand();
+        }
+    }
+
+    /** A shutdown waits for a remembered job, too, until the outcome of its last run is recorded. */
+    void awaitAtShutdown(Mono<Void> jobEnded) {
+        jobs.add(jobEnded);
+        jobEnded.doFinally(signal -> jobs.remove(jobEnded)).subscribe();
     }
 
     /** Refuses a name that has no effect in this application. */
@@ -122,7 +165,7 @@ public final class LeaderGuards {
 
     /** After {@link #close}: completes once the calls under all leaderships have ended. */
     public Mono<Void> callsEnded() {
-        return Mono.when(all().stream().map(Guard::callsEnded).toList());
+        return Mono.when(all().stream().map(Guard::callsEnded).toList()).and(Mono.when(List.copyOf(jobs)));
     }
 
     /**

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -15,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
-import reactor.util.context.ContextView;
 
 /** Calls a {@link LeaderOnly} method where this instance leads, and does nothing elsewhere. */
 final class LeaderOnlyInterceptor implements MethodInterceptor {
@@ -40,29 +39,47 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             // The method is called at each subscription, since its publisher may be subscribed to again and again.
             Callable<Publisher<?>> work =
                     () -> adapter.toPublisher(proceed(((ProxyMethodInvocation) call).invocableClone()));
-            return whileLeading(name, adapter, work, runs -> guards.listener().called(method, runs));
+            return whileLeading(name, method, adapter, work);
+        }
+        if (ClaimedRun.isCurrent(method)) {
+            return call.proceed();
         }
         Guard guard = guards.of(name);
-        LeaderCalls calls = guard.calls();
-        boolean runs = guard.leadership().isHeld() && calls.begin(Context.empty());
-        guards.listener().called(method, runs);
-        if (!runs) {
+        Runnable end = begin(guard);
+        guards.listener().called(method, end != null);
+        if (end == null) {
             return nothing(result);
         }
         Object value = null;
         try {
-            value = calls.run(() -> proceed(call));
+            value = guard.calls().run(() -> proceed(call));
         } finally {
             if (value instanceof CompletionStage<?> later) {
-                later.whenComplete((done, failure) -> calls.end());
+                later.whenComplete((done, failure) -> end.run());
             } else {
-                calls.end();
+                end.run();
             }
         }
         // The method may say Object, for instance, and return a publisher.
         ReactiveAdapter hidden = value instanceof Publisher<?> ? LeaderOnlyMethods.adapter(value.getClass()) : null;
         Object publisher = value;
-        return hidden == null ? value : whileLeading(name, hidden, () -> hidden.toPublisher(publisher), again -> {});
+        return hidden == null ? value : whileLeading(name, null, hidden, () -> hidden.toPublisher(publisher));
+    }
+
+    /** Answers what ends the call. Null: the call must not begin. */
+    private static @Nullable Runnable begin(Guard guard) {
+        Disposable held = guard.leadership().hold();
+        if (held == null) {
+            return null;
+        }
+        if (!guard.calls().begin(Context.empty())) {
+            held.dispose();
+            return null;
+        }
+        return () -> {
+            held.dispose();
+            guard.calls().end();
+        };
     }
 
     /** As the callers of the method expect it: an Error or a checked exception of its own stays what it is. */
@@ -85,40 +102,52 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                 : null;
     }
 
-    /** The guard is asked for at each subscription: Spring calls scheduled methods with publishers when it makes their beans. */
+    /**
+     * The guard is asked for at each subscription: Spring calls scheduled methods with publishers when it makes their beans.
+     *
+     * @param method null: the method has been called, and counted
+     */
     private Object whileLeading(
-            String name, ReactiveAdapter adapter, Callable<Publisher<?>> work, Consumer<Boolean> counted) {
-        Flux<Object> guarded = Flux.deferContextual(
-                context -> whileLeading(guards.of(name), work, context, adapter.isMultiValue(), counted));
+            String name, @Nullable Method method, ReactiveAdapter adapter, Callable<Publisher<?>> work) {
+        Flux<Object> guarded = Flux.deferContextual(context -> {
+            ClaimedRun run = method == null ? null : ClaimedRun.in(context, method);
+            if (run != null) {
+                return publisher(() -> run.call(work::call));
+            }
+            Guard guard = guards.of(name);
+            UnaryOperator<Flux<Object>> untilLoss = guard.leadership().untilLoss();
+            boolean runs = untilLoss != null && guard.calls().begin(context);
+            if (method != null) {
+                guards.listener().called(method, runs);
+            }
+            return untilLoss == null || !runs
+                    ? Flux.empty()
+                    : begun(
+                            guard.calls(),
+                            untilLoss,
+                            work,
+                            adapter.isMultiValue() && !guard.calls().isInside(context));
+        });
         return adapter.fromPublisher(adapter.isMultiValue() ? guarded : guarded.singleOrEmpty());
     }
 
-    private static Flux<Object> whileLeading(
-            Guard guard,
+    private static Flux<Object> begun(
+            LeaderCalls calls,
+            UnaryOperator<Flux<Object>> untilLoss,
             Callable<Publisher<?>> work,
-            ContextView context,
-            boolean mayBeEndless,
-            Consumer<Boolean> counted) {
-        LeaderCalls calls = guard.calls();
-        UnaryOperator<Flux<Object>> untilLoss = guard.leadership().untilLoss();
-        boolean isPart = calls.isInside(context);
-        if (untilLoss == null || !calls.begin(context)) {
-            counted.accept(false);
-            return Flux.empty();
-        }
-        counted.accept(true);
-        Flux<Object> guarded = untilLoss.apply(Flux.from(publisher(calls, work)));
-        Mono<Void> shutdown = mayBeEndless && !isPart ? calls.refusing() : calls.overdue();
-        return guarded.takeUntilOther(OwnThreads.after(shutdown))
+            boolean mayBeEndless) {
+        Mono<Void> shutdown = mayBeEndless ? calls.refusing() : calls.overdue();
+        return untilLoss
+                .apply(Flux.from(publisher(() -> calls.run(work::call))))
+                .takeUntilOther(OwnThreads.after(shutdown))
                 .doFinally(signal -> calls.end())
                 .contextWrite(inner -> inner.put(LeaderCalls.class, true));
     }
 
     @SuppressWarnings("unchecked") // whatever it emits is an object
-    private static Publisher<Object> publisher(LeaderCalls calls, Callable<Publisher<?>> work) {
+    private static Publisher<Object> publisher(Callable<@Nullable Object> method) {
         try {
-            Object made = calls.run(work::call);
-            return made instanceof Publisher<?> publisher ? (Publisher<Object>) publisher : Mono.empty();
+            return method.call() instanceof Publisher<?> publisher ? (Publisher<Object>) publisher : Mono.empty();
         } catch (Throwable failure) {
             return Mono.error(failure);
         }

@@ -76,9 +76,16 @@ final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
 
     /** The name that the method gives, or else its class. Empty: the leadership of the group. */
     private static String nameFor(Method method, Class<?> type) {
-        LeaderOnly own = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
-        LeaderOnly marked = own != null ? own : AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class);
+        LeaderOnly marked = annotationOf(method, type);
         return marked == null ? "" : marked.value();
+    }
+
+    /** The annotation of the method, or else that of its class. */
+    static @Nullable LeaderOnly annotationOf(Method method, Class<?> type) {
+        LeaderOnly own = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
+        return own != null || !isMarked(method, type)
+                ? own
+                : AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class);
     }
 
     /** The name of the leadership that the called method needs. */

@@ -1,0 +1,81 @@
+package io.reactorraft.spring.boot;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.form.Instance;
+import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
+import io.reactorraft.spring.boot.internal.jobs.RememberedJobs;
+import io.reactorraft.spring.boot.internal.monitoring.CallMeters;
+import io.reactorraft.spring.boot.internal.monitoring.JobMeters;
+import io.reactorraft.spring.boot.internal.monitoring.JobsEndpoint;
+import io.reactorraft.spring.boot.internal.monitoring.OverdueJobs;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import reactor.core.publisher.Mono;
+
+/** Adds the meters of {@code @LeaderOnly} methods and jobs, and {@code /actuator/raftjobs} where the application exposes it. */
+@AutoConfiguration(
+        after = RaftJobsAutoConfiguration.class,
+        afterName = {
+            "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
+            "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration"
+        })
+@ConditionalOnBean(Instance.class)
+public class RaftJobsActuatorAutoConfiguration {
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterRegistry.class)
+    @ConditionalOnSingleCandidate(MeterRegistry.class)
+    static class CallMetersConfiguration {
+
+        @Bean
+        @Lazy(false)
+        @ConditionalOnBean(LeaderOnlyProcessor.class)
+        CallMeters raftCallMeters(MeterRegistry registry, LeaderOnlyProcessor leaderOnly) {
+            CallMeters meters = new CallMeters(registry);
+            leaderOnly.guards().listen(meters);
+            return meters;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({MeterRegistry.class, Coordination.class})
+    @ConditionalOnSingleCandidate(MeterRegistry.class)
+    @ConditionalOnBean(RememberedJobs.class)
+    static class JobMetersConfiguration {
+
+        @Bean
+        JobMeters raftJobMeters(MeterRegistry registry) {
+            return new JobMeters(registry);
+        }
+
+        @Bean
+        @Lazy
+        OverdueJobs raftOverdueJobs(MeterRegistry registry, Coordination coordination) {
+            return new OverdueJobs(
+                    registry, Mono.defer(() -> coordination.admin().jobs()));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({WebEndpoint.class, ConditionalOnAvailableEndpoint.class, Coordination.class})
+    @ConditionalOnBean({Instance.class, Coordination.class})
+    static class EndpointConfiguration {
+
+        @Bean
+        @ConditionalOnAvailableEndpoint
+        JobsEndpoint raftJobsEndpoint(ObjectProvider<Coordination> coordination, ListableBeanFactory beans) {
+            boolean hasMemory = beans.getBeanNamesForType(RememberedJobs.class, true, false).length > 0;
+            return new JobsEndpoint(() -> coordination.getObject().admin(), hasMemory);
+        }
+    }
+}

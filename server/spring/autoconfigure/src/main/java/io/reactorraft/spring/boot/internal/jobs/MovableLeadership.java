@@ -1,0 +1,56 @@
+package io.reactorraft.spring.boot.internal.jobs;
+
+import io.reactorraft.coordination.Election;
+import io.reactorraft.coordination.Grant;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
+
+/**
+ * A leadership with a name for which remembered jobs stand, as other calls under that name see it. The group moves such a leadership to
+ * spread the jobs, but not while {@link Election#whileLeader} runs. So each call runs {@code whileLeader} for its own duration.
+ */
+record MovableLeadership(Election election) implements RequiredLeadership {
+
+    @Override
+    public boolean isHeld() {
+        return election.grant().isPresent();
+    }
+
+    @Override
+    public @Nullable Disposable hold() {
+        Optional<Grant> grant = election.grant();
+        return grant.isEmpty() ? null : pin(grant, Sinks.empty());
+    }
+
+    @Override
+    public @Nullable UnaryOperator<Flux<Object>> untilLoss() {
+        Optional<Grant> grant = election.grant();
+        return grant.isEmpty() ? null : work -> Flux.defer(() -> untilLoss(grant, work));
+    }
+
+    private Flux<Object> untilLoss(Optional<Grant> grant, Flux<Object> work) {
+        Sinks.Empty<Void> lost = Sinks.empty();
+        Disposable pin = pin(grant, lost);
+        return pin == null
+                ? Flux.empty()
+                : new JobLeadership.Term(grant.orElseThrow(), lost)
+                        .guard(work)
+                        .takeUntilOther(OwnThreads.afterLoss(() -> !grant.equals(election.grant())))
+                        .doFinally(signal -> pin.dispose());
+    }
+
+    /** Null: the leadership has moved meanwhile. */
+    private @Nullable Disposable pin(Optional<Grant> grant, Sinks.Empty<Void> lost) {
+        Disposable pin = election.whileLeader(same -> Flux.never().doOnCancel(lost::tryEmitEmpty))
+                .subscribe(nothing -> {}, failed -> lost.tryEmitEmpty());
+        if (grant.equals(election.grant())) {
+            return pin;
+        }
+        pin.dispose();
+        return null;
+    }
+}

@@ -1,0 +1,69 @@
+package io.reactorraft.spring.boot.internal.jobs;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.CoroutinesUtils;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
+import org.springframework.scheduling.support.ScheduledTaskObservationContext;
+import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
+import org.springframework.util.ReflectionUtils;
+import reactor.core.publisher.Flux;
+
+/**
+ * A scheduled method that returns a publisher, or suspends. Spring's own task for such a method shows neither its end nor its context, so
+ * this class calls the method, and observes and logs the call as Spring would.
+ */
+record ReactiveMethod(
+        ScheduledMethod scheduled,
+        ReactiveAdapter adapter,
+        @Nullable ObservationRegistry observations) {
+    private static final Logger LOG = LoggerFactory.getLogger(ReactiveMethod.class);
+
+    /** The key of Micrometer's accessor, whose class needs a library that applications may lack. */
+    private static final String OBSERVATION = "micrometer.observation";
+
+    /** Null: the method's work is done when the method returns. */
+    static @Nullable ReactiveMethod of(ScheduledMethod scheduled, @Nullable ObservationRegistry observations) {
+        ReactiveAdapter adapter = LeaderOnlyMethods.adapter(LeaderOnlyMethods.resultOf(scheduled.method()));
+        return adapter == null ? null : new ReactiveMethod(scheduled, adapter, observations);
+    }
+
+    /** Calls the method through its proxy at each subscription. */
+    Flux<Object> call() {
+        return Flux.defer(() -> {
+            ScheduledTaskObservationContext task =
+                    new ScheduledTaskObservationContext(scheduled.bean(), scheduled.method());
+            Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION.start(
+                    null,
+                    new DefaultScheduledTaskObservationConvention(),
+                    () -> task,
+                    observations == null ? ObservationRegistry.NOOP : observations);
+            return Flux.<Object>defer(() -> Flux.from(invoke()))
+                    .doOnComplete(() -> task.setComplete(true))
+                    .doOnError(failure -> {
+                        observation.error(failure);
+                        LOG.warn("The job '{}' has failed", scheduled.job().id(), failure);
+                    })
+                    .doFinally(signal -> observation.stop())
+                    .contextWrite(context -> context.put(OBSERVATION, observation));
+        });
+    }
+
+    private Publisher<?> invoke() {
+        Method method = scheduled.method();
+        if (LeaderOnlyMethods.isSuspending(method)) {
+            return CoroutinesUtils.invokeSuspendingFunction(method, scheduled.bean(), new Object[1]);
+        }
+        Method invocable =
+                AopUtils.selectInvocableMethod(method, scheduled.bean().getClass());
+        ReflectionUtils.makeAccessible(invocable);
+        return adapter.toPublisher(ReflectionUtils.invokeMethod(invocable, scheduled.bean()));
+    }
+}

@@ -1,0 +1,115 @@
+package io.reactorraft.spring.boot.internal.monitoring;
+
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.CoordinationAdmin;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import reactor.core.publisher.Mono;
+
+/**
+ * Lists jobs, locks, leaderships and sessions. Where the application allows it, an operator can run and pause a job, and free a lock.
+ *
+ * <p>A name comes in the body, since it may have any character. So Spring Boot also demands the content type of JSON, which a foreign page
+ * in a browser may not send. Operations return no publisher, so Spring Boot calls them on threads that may block.
+ */
+@WebEndpoint(id = "raftjobs", defaultAccess = Access.READ_ONLY)
+public final class JobsEndpoint {
+    private static final Logger LOG = LoggerFactory.getLogger(JobsEndpoint.class);
+
+    /** The group's requests give up earlier. */
+    private static final Duration LONGEST = Duration.ofMinutes(5);
+
+    private static final int UNPROCESSABLE = 422;
+    private static final int UNKNOWN_OUTCOME = 504;
+
+    private final Supplier<CoordinationAdmin> admin;
+    private final boolean hasMemory;
+
+    /** @param hasMemory whether this application has the group remember its jobs */
+    public JobsEndpoint(Supplier<CoordinationAdmin> admin, boolean hasMemory) {
+        this.admin = admin;
+        this.hasMemory = hasMemory;
+    }
+
+    /** {@code GET /actuator/raftjobs}. */
+    @ReadOperation
+    public WebEndpointResponse<Map<String, Object>> list() {
+        CoordinationAdmin group = admin.get();
+        return answer(Mono.zip(group.jobs(), group.locks(), group.leaderships(), group.sessions())
+                .map(lists -> {
+                    Map<String, Object> document = new LinkedHashMap<>();
+                    document.put("memory", hasMemory);
+                    document.put("jobs", Documents.of(lists.getT1(), Documents::job));
+                    document.put("locks", Documents.of(lists.getT2(), Documents::held));
+                    document.put("leaderships", Documents.of(lists.getT3(), Documents::held));
+                    document.put("sessions", Documents.of(lists.getT4(), Documents::session));
+                    return new WebEndpointResponse<>(document);
+                }));
+    }
+
+    /** For instance {@code POST /actuator/raftjobs/run} with {@code {"name": "invoices.send"}}. */
+    @WriteOperation
+    public WebEndpointResponse<Map<String, Object>> act(
+            @Selector String action, String name, @org.springframework.lang.Nullable @Nullable String reason) {
+        CoordinationAdmin group = admin.get();
+        Mono<Boolean> request = switch (action) {
+            case "run" -> Mono.defer(() -> group.runNow(name));
+            case "pause" -> Mono.defer(() -> group.pause(name));
+            case "resume" -> Mono.defer(() -> group.resume(name));
+            case "free" -> Mono.defer(() -> group.freeLock(name));
+            default -> null;
+        };
+        if (request == null) {
+            return refusal(
+                    WebEndpointResponse.STATUS_NOT_FOUND,
+                    "'" + action + "' is no action: post to run, pause, resume or free");
+        }
+        LOG.info(
+                "/actuator/raftjobs/{} was called for '{}'{}",
+                action,
+                oneLine(name),
+                reason == null ? "" : ": " + oneLine(reason));
+        String missing = action.equals("free") ? "nobody holds the lock '" : "the group remembers no job '";
+        return answer(request.map(found -> found
+                ? new WebEndpointResponse<>(Map.<String, Object>of("action", action, "name", name))
+                : refusal(WebEndpointResponse.STATUS_NOT_FOUND, missing + name + "'")));
+    }
+
+    private static String oneLine(String text) {
+        return text.replaceAll("[\\p{Cc}\\u2028\\u2029]", "?");
+    }
+
+    private static WebEndpointResponse<Map<String, Object>> answer(
+            Mono<WebEndpointResponse<Map<String, Object>>> request) {
+        return request.onErrorResume(
+                        failed -> failed instanceof RaftException || failed instanceof IllegalArgumentException,
+                        failed -> Mono.just(refusal(status(failed), String.valueOf(failed.getMessage()))))
+                .blockOptional(LONGEST)
+                .orElseThrow();
+    }
+
+    /** Only 504 means that it may have been done. */
+    private static int status(Throwable failed) {
+        if (failed instanceof RaftException.Rejected || failed instanceof IllegalArgumentException) {
+            return UNPROCESSABLE;
+        }
+        return failed instanceof RaftException.OutcomeUnknown
+                ? UNKNOWN_OUTCOME
+                : WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
+    }
+
+    private static WebEndpointResponse<Map<String, Object>> refusal(int status, String reason) {
+        return new WebEndpointResponse<>(Map.of("reason", reason), status);
+    }
+}
