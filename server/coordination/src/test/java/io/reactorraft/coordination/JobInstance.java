@@ -103,6 +103,7 @@ final class JobInstance {
 
     void passUntil(long nanos) {
         now = nanos;
+        threads.setTime(nanos);
         if (!standsStill) {
             threads.runUntil(nanos);
         }

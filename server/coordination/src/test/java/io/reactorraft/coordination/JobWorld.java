@@ -104,6 +104,7 @@ final class JobWorld {
                 next = Math.min(next, each.nextAt());
             }
             long now = Math.max(next, group.now());
+            group.time().setTime(now);
             for (JobInstance each : running.values()) {
                 each.passUntil(now);
             }

@@ -30,6 +30,11 @@ final class ManualScheduler implements Scheduler {
         }
     }
 
+    /** Sets the clock and runs nothing, so that tasks from other threads count from the right time. */
+    void setTime(long nanos) {
+        now = nanos;
+    }
+
     /** When something is to run next; {@link Long#MAX_VALUE}: never. */
     long nextAt() {
         Task next = tasks.peek();

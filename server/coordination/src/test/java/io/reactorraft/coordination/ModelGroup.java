@@ -38,6 +38,7 @@ final class ModelGroup {
     private long clockError;
     private long logMillis;
     private boolean isCalm;
+    private boolean isDeserted;
 
     /** What each member does with a command. */
     interface Program {
@@ -63,6 +64,10 @@ final class ModelGroup {
     ModelMember join(String id) {
         ModelMember member = new ModelMember(id, this);
         members.add(member);
+        if (isDeserted) {
+            isDeserted = false;
+            loseLeader();
+        }
         member.hear();
         return member;
     }
@@ -109,7 +114,8 @@ final class ModelGroup {
     }
 
     private void elect() {
-        if (leader != null) {
+        isDeserted = members.isEmpty(); // perhaps for days, so the next member begins the election
+        if (leader != null || isDeserted) {
             return;
         }
         List<ModelMember> candidates =

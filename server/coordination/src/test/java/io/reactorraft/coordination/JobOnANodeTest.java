@@ -1,0 +1,41 @@
+package io.reactorraft.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.Leadership;
+import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.CoordinationAdmin.SessionStatus;
+import io.reactorraft.testkit.TestRaft;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
+
+/** A job on a real node, with real threads. */
+class JobOnANodeTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @Test
+    void theLeaderOfANewGroupRunsADailyJobAtOnceAndTheJobEndsWithTheNode() {
+        try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
+            RaftNode<Void, Void> node = raft.node();
+            Coordination coordination = Coordination.of(node, Duration.ofSeconds(40));
+            Job job = Job.of("cleanup", Schedule.fixedDelay(Duration.ofDays(1), Duration.ZERO))
+                    .ownedWhile(node.leadership().map(Leadership::leading));
+
+            StepVerifier.create(
+                            coordination.schedule(job, firing -> Mono.empty()).map(JobEvent::kind))
+                    .then(() -> node.start().block(PATIENCE))
+                    .expectNext(JobEvent.Kind.BEGAN, JobEvent.Kind.SUCCEEDED)
+                    .then(() -> assertThat(Objects.requireNonNull(
+                                            coordination.admin().sessions().block(PATIENCE))
+                                    .items())
+                            .extracting(SessionStatus::time)
+                            .containsExactly(Duration.ofSeconds(40)))
+                    .then(() -> node.stop().block(PATIENCE))
+                    .expectComplete()
+                    .verify(PATIENCE);
+        }
+    }
+}
