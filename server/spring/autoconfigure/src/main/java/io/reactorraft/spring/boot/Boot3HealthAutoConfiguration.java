@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /** Says in the health of a Spring Boot 3 application how the node or the client is. */
-@AutoConfiguration(after = RaftAutoConfiguration.class)
+@AutoConfiguration(after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class})
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(Runner.class)
 @ConditionalOnEnabledHealthIndicator("raft")

@@ -25,6 +25,17 @@ final class BundleManagers {
         return follow(bundles, name, bundle -> managers(requireMember(name, bundle)));
     }
 
+    /** For a client, which needs a key only if the servers ask for one, and may trust the authorities of the Java runtime. */
+    static Supplier<TlsManagers> ofClient(SslBundles bundles, String name) {
+        return follow(bundles, name, BundleManagers::managers);
+    }
+
+    /** The name of the bundle; null: connections are plain text. */
+    static @Nullable String name(RaftProperties properties) {
+        String name = properties.ssl().bundle();
+        return name == null || name.equalsIgnoreCase("false") ? null : name.trim();
+    }
+
     private static Supplier<TlsManagers> follow(
             SslBundles bundles, String name, Function<SslBundle, TlsManagers> read) {
         AtomicReference<TlsManagers> current = new AtomicReference<>(read.apply(bundle(bundles, name)));

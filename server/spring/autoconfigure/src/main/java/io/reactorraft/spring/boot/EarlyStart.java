@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot;
 
+import java.util.function.BooleanSupplier;
 import io.reactorraft.RaftException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,18 +29,33 @@ final class EarlyStart {
     private static final int LOOKS = 20;
 
     private final Supplier<NodeRunner> runner;
+    private final BooleanSupplier isNeeded;
     private final Thread beanMaker = Thread.currentThread();
     private final AtomicBoolean begun = new AtomicBoolean();
     private final Sinks.Empty<Void> joined = Sinks.empty();
 
     /** @param runner is asked later, since the node needs this object first */
     EarlyStart(Supplier<NodeRunner> runner) {
+        this(runner, () -> runner.get().isBeforeItsPhase());
+    }
+
+    private EarlyStart(Supplier<NodeRunner> runner, BooleanSupplier isNeeded) {
         this.runner = runner;
+        this.isNeeded = isNeeded;
+    }
+
+    /** For an application without a node. */
+    static EarlyStart neverNeeded() {
+        return new EarlyStart(
+                () -> {
+                    throw new AssertionError("there is no node to start");
+                },
+                () -> false);
     }
 
     /** Whether the context has yet to start the node. */
     boolean isNeeded() {
-        return runner.get().isBeforeItsPhase();
+        return isNeeded.getAsBoolean();
     }
 
     /** For a stream, whose subscriber may well stay until the node starts: starts the node if the bean maker blocks on the stream. */

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot;
 
+import reactor.core.publisher.Mono;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
@@ -19,9 +20,9 @@ final class IntegrationEvents implements ApplicationEventPublisher {
     private final Context context;
     private final String role;
 
-    IntegrationEvents(RaftNode<?, ?> node, RaftLeadership leadership, ApplicationEventPublisher events) {
+    IntegrationEvents(String role, Mono<?> handover, RaftLeadership leadership, ApplicationEventPublisher events) {
         this.events = events;
-        this.role = node.groupId();
+        this.role = role;
         this.context = new Context() {
             @Override
             public boolean isLeader() {
@@ -30,7 +31,7 @@ final class IntegrationEvents implements ApplicationEventPublisher {
 
             @Override
             public void yield() {
-                Handover.toBestVoter(node)
+                handover
                         .subscribe(
                                 led -> {}, error -> LOG.warn("Leadership was not handed over: {}", error.getMessage()));
             }

@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot;
 
+import org.springframework.util.ClassUtils;
+import io.reactorraft.spring.boot.internal.form.Form;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -65,6 +67,13 @@ record NodePlace(
     private static NodePlace listed(RaftProperties properties, List<String> members) {
         String id = properties.id();
         if (id == null || id.isBlank()) {
+            if (hasOnlyTheClient()) {
+                throw missing(
+                        Form.SERVERS_PROPERTY,
+                        "the application has the starter of the client, and names no server",
+                        "Set it to the RSocket addresses of raft-server, for instance host1:9001,host2:9001,host3:9001. On a laptop"
+                                + " and in tests, reactor-raft.standalone=true needs no server.");
+            }
             throw missing(ID, "each member needs an id of its own", ALL_THAT_IS_NEEDED);
         }
         List<String> seeds = tidy(properties.join());
@@ -86,6 +95,12 @@ record NodePlace(
                     null);
         }
         return new NodePlace(id.trim(), members, seeds, tidy(properties.address()), tidy(properties.listen()));
+    }
+
+    private static boolean hasOnlyTheClient() {
+        ClassLoader libraries = NodePlace.class.getClassLoader();
+        return ClassUtils.isPresent("io.reactorraft.client.RaftClient", libraries)
+                && !ClassUtils.isPresent("io.reactorraft.wal.ChronicleLogStore", libraries);
     }
 
     /** An address as people type it; null: none is set. */

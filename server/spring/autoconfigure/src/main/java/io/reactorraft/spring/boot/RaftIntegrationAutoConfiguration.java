@@ -1,5 +1,8 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
+import reactor.core.publisher.Mono;
+import org.springframework.beans.factory.ObjectProvider;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.RaftLeadership;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -10,18 +13,28 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 
 /** Tells listeners of Spring Integration's leader election as well. */
-@AutoConfiguration(after = RaftAutoConfiguration.class)
+@AutoConfiguration(after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class})
 @ConditionalOnClass(OnGrantedEvent.class)
-@ConditionalOnBean({RaftNode.class, RaftLeadership.class, LeadershipStreams.class})
+@ConditionalOnBean({RaftLeadership.class, LeadershipStreams.class})
 public class RaftIntegrationAutoConfiguration {
 
     /** On a thread of their own, so that endpoints do not go on while a listener of the application is busy. */
     @Bean
     LeadershipEvents raftIntegrationEvents(
-            RaftNode<?, ?> node,
+            ObjectProvider<RaftNode<?, ?>> nodes,
+            RaftProperties properties,
             RaftLeadership leadership,
             LeadershipStreams streams,
             ApplicationEventPublisher events) {
-        return new LeadershipEvents(leadership, streams, new IntegrationEvents(node, leadership, events));
+        RaftNode<?, ?> node = nodes.getIfAvailable();
+        String role = node == null ? properties.groupId() : node.groupId();
+        Mono<?> handover = node == null ? Mono.fromRunnable(() -> standBack(leadership)) : Handover.toBestVoter(node);
+        return new LeadershipEvents(leadership, streams, new IntegrationEvents(role, handover, leadership, events));
+    }
+
+    private static void standBack(RaftLeadership leadership) {
+        if (leadership instanceof ApplicationLeadership application) {
+            application.standBack();
+        }
     }
 }

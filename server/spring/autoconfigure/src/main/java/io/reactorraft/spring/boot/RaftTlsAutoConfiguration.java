@@ -66,10 +66,10 @@ public class RaftTlsAutoConfiguration {
             }
             RSocketTransportConfig given = beans.getBeanProvider(RSocketTransportConfig.class)
                     .getIfAvailable(RSocketTransportConfig::defaults);
-            String bundle = properties.ssl().bundle();
-            RSocketTransportConfig config = bundle == null || bundle.equalsIgnoreCase("false")
+            String bundle = BundleManagers.name(properties);
+            RSocketTransportConfig config = bundle == null
                     ? given
-                    : given.withTlsManagers(BundleManagers.ofMember(beans.getBean(SslBundles.class), bundle.trim()));
+                    : given.withTlsManagers(BundleManagers.ofMember(beans.getBean(SslBundles.class), bundle));
             builder.transports(() -> new RSocketTransport(config));
         };
     }

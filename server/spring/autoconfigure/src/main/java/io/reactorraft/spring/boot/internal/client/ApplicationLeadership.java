@@ -1,0 +1,172 @@
+package io.reactorraft.spring.boot.internal.client;
+
+import io.reactorraft.Leadership;
+import io.reactorraft.Role;
+import io.reactorraft.coordination.Election;
+import io.reactorraft.coordination.Grant;
+import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.function.SingletonSupplier;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.retry.Retry;
+
+/**
+ * The leader among the instances of an application that has no node: whoever has one named leadership of the servers. The term is the
+ * fencing token of that leadership, so it only rises.
+ *
+ * <p>The state changes on one thread, which then tells the subscribers. So {@link #current} never shows a leadership while an older
+ * change is still on its way. Thread-safe.
+ */
+public final class ApplicationLeadership implements RaftLeadership, AutoCloseable {
+    /** Within the application's namespace. */
+    public static final String NAME = "reactor-raft.leader";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ApplicationLeadership.class);
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
+
+    /** A subscriber that blocks must not keep the leadership from other instances for ever. */
+    private static final Duration LONGEST_CANCEL = Duration.ofSeconds(5);
+
+    private final Supplier<Election> election;
+    private final String group;
+    private final String instance;
+    private final Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-leadership"));
+    private final Sinks.Many<Leadership> changes = Sinks.many().replay().latest();
+    private final Disposable.Swap standing = Disposables.swap();
+    private final Disposable.Swap watching = Disposables.swap();
+    private volatile State state = new State(0, null, null);
+
+    /**
+     * What the thread has heard.
+     *
+     * @param other the leader, if it is another instance
+     */
+    private record State(long term, @Nullable String other, @Nullable Grant own) {}
+
+    /** Asks for the election at {@link #stand}, since a context that is only built must not connect. */
+    public ApplicationLeadership(Supplier<Election> election, String group, String instance) {
+        this.election = SingletonSupplier.of(election);
+        this.group = group;
+        this.instance = instance;
+        changes.tryEmitNext(new Leadership(group, 0, Role.FOLLOWER, null));
+    }
+
+    /** By this instance's own clock, too: a process that stood still may not know yet that its time is over. */
+    @Override
+    public Leadership current() {
+        State now = state;
+        return now.own != null && election.get().grant().equals(Optional.of(now.own))
+                ? new Leadership(group, now.term, Role.LEADER, instance)
+                : new Leadership(group, now.term, Role.FOLLOWER, now.other);
+    }
+
+    @Override
+    public Flux<Leadership> changes() {
+        return changes.asFlux().distinctUntilChanged().onBackpressureLatest();
+    }
+
+    /** Follows the leader, and wants to lead until {@link #withdraw}. */
+    public void stand() {
+        watching.update(election.get()
+                .leaders()
+                .retryWhen(again("follow"))
+                .publishOn(thread, 1)
+                .subscribe(leader -> saw(
+                        leader.map(Election.Leader::instance).orElse(null),
+                        leader.map(Election.Leader::fence).orElse(0L))));
+        standing.update(candidacy());
+    }
+
+    /** Gives the leadership to a waiting instance, if there is one, and waits for it again. */
+    public void standBack() {
+        if (isLeader()) {
+            standing.update(null);
+            standing.update(candidacy());
+        }
+    }
+
+    /** Gives the leadership up for good, or the wish for it. */
+    public void withdraw() {
+        standing.dispose();
+    }
+
+    /** Completes once an instance leads. */
+    public Mono<Void> decided() {
+        return changes().filter(now -> now.leaderId() != null).next().then();
+    }
+
+    private Disposable candidacy() {
+        return election.get()
+                .whileLeader(grant -> Flux.using(() -> begin(grant), begun -> Flux.never(), this::end))
+                .retryWhen(again("stand for"))
+                .subscribe();
+    }
+
+    private static Retry again(String what) {
+        return Retry.fixedDelay(Long.MAX_VALUE, PAUSE_AFTER_FAILURE)
+                .doBeforeRetry(retry -> LOG.warn(
+                        "This instance cannot {} the leadership of the application, and tries again: {}",
+                        what,
+                        retry.failure().getMessage()));
+    }
+
+    /** The own grant counts only from {@link #begin} on. Its term without its role would look like a loss to work that begins then. */
+    private void saw(@Nullable String leader, long fence) {
+        State now = state;
+        boolean isNews = leader != null && !leader.equals(instance) && fence >= now.term;
+        show(isNews ? new State(fence, leader, null) : new State(now.term, null, now.own));
+    }
+
+    private Grant begin(Grant grant) {
+        thread.schedule(() -> {
+            if (grant.fence() >= state.term) {
+                show(new State(grant.fence(), null, grant));
+            }
+        });
+        return grant;
+    }
+
+    /** Runs on the thread that cancels, which may block. The leadership is given back after this, so after the work was cancelled. */
+    private void end(Grant grant) {
+        Mono.fromRunnable(() -> {
+                    State now = state;
+                    show(grant.equals(now.own) ? new State(now.term, now.other, null) : now);
+                })
+                .subscribeOn(thread)
+                .cache() // the change is shown also after the time limit
+                .timeout(LONGEST_CANCEL, Mono.empty())
+                .onErrorComplete(RejectedExecutionException.class)
+                .toFuture()
+                .join();
+    }
+
+    private void show(State next) {
+        state = next;
+        changes.tryEmitNext(current());
+    }
+
+    /** Completes the changes. */
+    @Override
+    public void close() {
+        standing.dispose();
+        watching.dispose();
+        thread.schedule(() -> {
+            show(new State(state.term, null, null));
+            changes.tryEmitComplete();
+            thread.dispose();
+        });
+    }
+}

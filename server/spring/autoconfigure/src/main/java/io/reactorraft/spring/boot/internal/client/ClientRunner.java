@@ -1,0 +1,125 @@
+package io.reactorraft.spring.boot.internal.client;
+
+import io.reactorraft.client.ClientStatus;
+import io.reactorraft.client.ClusterLeadership;
+import io.reactorraft.client.RaftClient;
+import io.reactorraft.spring.boot.internal.form.HealthReport;
+import io.reactorraft.spring.boot.internal.form.KeepAlive;
+import io.reactorraft.spring.boot.internal.form.Runner;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.SmartLifecycle;
+import reactor.core.publisher.Mono;
+
+/** Keeps the process alive while the client runs, reports the client's health, and closes the client after all else. */
+public final class ClientRunner implements Runner, SmartLifecycle, DisposableBean {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientRunner.class);
+
+    private final RaftClient client;
+    private final Duration stopGrace;
+    private final boolean keepsAlive;
+    private final KeepAlive keepAlive = new KeepAlive();
+    private volatile boolean inItsPhase;
+    private volatile boolean pastItsPhase;
+    private volatile boolean ended;
+
+    public ClientRunner(RaftClient client, Duration stopGrace, boolean keepsAlive) {
+        this.client = client;
+        this.stopGrace = stopGrace;
+        this.keepsAlive = keepsAlive;
+    }
+
+    @Override
+    public void start() {
+        if (ended) {
+            throw new IllegalStateException("The Raft client was closed with its application context, and cannot start again."
+                    + " Close this context and make a new one.");
+        }
+        inItsPhase = true;
+        if (keepsAlive) {
+            keepAlive.begin();
+        }
+    }
+
+    @Override
+    public HealthReport health() {
+        ClientStatus status = client.status();
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("id", client.id());
+        details.put("servers", status.members());
+        if (status.server() != null) {
+            details.put("server", status.server());
+        }
+        ClusterLeadership servers = status.leadership();
+        String leader = servers == null ? null : servers.leaderId();
+        if (leader != null) {
+            details.put("serversLeader", leader);
+        }
+        if (status.available() && leader != null) {
+            return new HealthReport(HealthReport.Status.UP, details);
+        }
+        details.put("reason", reason(status, leader != null));
+        return new HealthReport(HealthReport.Status.OUT_OF_SERVICE, details);
+    }
+
+    private static String reason(ClientStatus status, boolean hasLeader) {
+        String failure = status.lastFailure();
+        if (status.server() != null && !hasLeader) {
+            return "the server " + status.server() + " knows no leader";
+        }
+        return failure == null ? "the client has not reached a server yet" : failure;
+    }
+
+    @Override
+    public Mono<Void> end() {
+        ended = true;
+        keepAlive.end();
+        return client.close()
+                .timeout(stopGrace)
+                .doOnError(failed -> LOG.warn(
+                        "The client has not given its locks back, so they end with its session: {}", failed.toString()))
+                .onErrorComplete();
+    }
+
+    @Override
+    public boolean hasEnded() {
+        return ended;
+    }
+
+    @Override
+    public boolean isPastItsPhase() {
+        return pastItsPhase;
+    }
+
+    /** The start of the application may fail before anybody else would close the client. */
+    @Override
+    public void destroy() {
+        if (!ended) {
+            end().toFuture().join();
+        }
+    }
+
+    @Override
+    public void stop() {
+        pastItsPhase = true;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return inItsPhase && !pastItsPhase && !ended;
+    }
+
+    @Override
+    public int getPhase() {
+        return Integer.MIN_VALUE;
+    }
+
+    /** For Spring 7, which pauses the contexts of tests: a client that was closed cannot start again. */
+    public boolean isPauseable() {
+        return false;
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * An application without a node, as a client of {@code raft-server}. {@code ClientProperties} become a client in {@code ClientAssembly},
+ * and {@code ClientRunner} reports its health and closes it. {@code ApplicationLeadership} stands in for the leadership of a node.
+ */
+@NullMarked
+package io.reactorraft.spring.boot.internal.client;
+
+import org.jspecify.annotations.NullMarked;
