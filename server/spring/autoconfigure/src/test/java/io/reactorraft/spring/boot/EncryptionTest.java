@@ -34,6 +34,11 @@ class EncryptionTest {
     void makeKeys() throws IOException, InterruptedException {
         members = "n1=127.0.0.1:" + FreePorts.one() + ",n2=127.0.0.1:" + FreePorts.one();
         keys = directory.resolve("keys.p12");
+        makeKeys(keys, "dns:n1,dns:n2");
+    }
+
+    /** One key with a certificate for these names, which is its own authority. */
+    static void makeKeys(Path keys, String names) throws IOException, InterruptedException {
         Process keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
@@ -45,7 +50,7 @@ class EncryptionTest {
                         "-dname",
                         "CN=peers",
                         "-ext",
-                        "san=dns:n1,dns:n2",
+                        "san=" + names,
                         "-storetype",
                         "PKCS12",
                         "-storepass",
