@@ -33,7 +33,9 @@ final class ClientLifecycle implements SmartLifecycle {
             leadership.stand();
         }
         leaving.guards().stand();
-        Mono.when(leadership == null ? Mono.empty() : leadership.decided(), leaving.guards().decided())
+        Mono.when(
+                        leadership == null ? Mono.empty() : leadership.decided(),
+                        leaving.guards().decided())
                 .timeout(FIRST_DECISIONS, Mono.empty())
                 .onErrorComplete()
                 .block();

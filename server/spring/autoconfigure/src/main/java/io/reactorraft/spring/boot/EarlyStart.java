@@ -1,10 +1,10 @@
 package io.reactorraft.spring.boot;
 
-import java.util.function.BooleanSupplier;
 import io.reactorraft.RaftException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,5 @@
 package io.reactorraft.spring.boot;
 
-import reactor.core.publisher.Mono;
-import io.reactorraft.RaftNode;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
 import io.reactorraft.spring.RaftLeadership;
@@ -11,6 +9,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
+import reactor.core.publisher.Mono;
 
 /** Publishes the events of leadership as those of Spring Integration. The role is the id of the group. */
 final class IntegrationEvents implements ApplicationEventPublisher {
@@ -31,9 +30,8 @@ final class IntegrationEvents implements ApplicationEventPublisher {
 
             @Override
             public void yield() {
-                handover
-                        .subscribe(
-                                led -> {}, error -> LOG.warn("Leadership was not handed over: {}", error.getMessage()));
+                handover.subscribe(
+                        led -> {}, error -> LOG.warn("Leadership was not handed over: {}", error.getMessage()));
             }
 
             @Override

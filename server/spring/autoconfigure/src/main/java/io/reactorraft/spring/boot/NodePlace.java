@@ -1,6 +1,5 @@
 package io.reactorraft.spring.boot;
 
-import org.springframework.util.ClassUtils;
 import io.reactorraft.spring.boot.internal.form.Form;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Which member this node is, and who founds the group.

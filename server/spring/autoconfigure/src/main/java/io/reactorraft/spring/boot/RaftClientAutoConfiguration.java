@@ -54,11 +54,12 @@ public class RaftClientAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(RaftClient.class)
     @Import(ApplicationBeans.class)
-    @EnableConfigurationProperties({ClientProperties.class, CoordinationProperties.class})
+    @EnableConfigurationProperties(ClientProperties.class)
     static class Client {
 
         @Bean
-        ClientAssembly raftClientAssembly(ClientProperties properties, Environment environment, ListableBeanFactory beans) {
+        ClientAssembly raftClientAssembly(
+                ClientProperties properties, Environment environment, ListableBeanFactory beans) {
             String[] machines = beans.getBeanNamesForType(StateMachine.class, true, false);
             if (machines.length > 0) {
                 throw InvalidRaftPropertyException.of(
@@ -75,11 +76,11 @@ public class RaftClientAutoConfiguration {
         RaftClient raftClient(
                 ClientAssembly assembly,
                 RaftProperties properties,
-                CoordinationProperties coordination,
                 RaftConfig config,
                 ObjectProvider<SslBundles> bundles) {
-            RaftClientBuilder builder = assembly.builder().requestTimeout(config.requestTimeout());
-            assembly.checked("reactor-raft.coordination.session-time", () -> builder.sessionTime(coordination.sessionTime()));
+            RaftClientBuilder builder = assembly.builder();
+            assembly.checked(
+                    "reactor-raft.tuning.request-timeout", () -> builder.requestTimeout(config.requestTimeout()));
             String id = properties.id();
             if (id != null && !id.isBlank()) {
                 assembly.checked("reactor-raft.id", () -> builder.id(id.strip()));
@@ -119,11 +120,14 @@ public class RaftClientAutoConfiguration {
         ApplicationLeadership raftLeadership(
                 ObjectProvider<Coordination> coordination, RaftClient client, RaftProperties properties) {
             return new ApplicationLeadership(
-                    () -> coordination.getObject().leadership(ApplicationLeadership.NAME), properties.groupId(), client.id());
+                    () -> coordination.getObject().leadership(ApplicationLeadership.NAME),
+                    properties.groupId(),
+                    client.id());
         }
 
         @Bean
-        ClientLifecycle raftClientLifecycle(ObjectProvider<ApplicationLeadership> leadership, Shutdown shutdown, Leaving leaving) {
+        ClientLifecycle raftClientLifecycle(
+                ObjectProvider<ApplicationLeadership> leadership, Shutdown shutdown, Leaving leaving) {
             return new ClientLifecycle(leadership.getIfAvailable(), shutdown, leaving);
         }
     }

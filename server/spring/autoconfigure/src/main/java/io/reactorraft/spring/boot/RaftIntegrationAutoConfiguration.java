@@ -1,16 +1,16 @@
 package io.reactorraft.spring.boot;
 
-import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
-import reactor.core.publisher.Mono;
-import org.springframework.beans.factory.ObjectProvider;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.leader.event.OnGrantedEvent;
+import reactor.core.publisher.Mono;
 
 /** Tells listeners of Spring Integration's leader election as well. */
 @AutoConfiguration(after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class})

@@ -84,17 +84,26 @@ class DiscoveryTest {
     }
 
     private record Pod(
-            ConfigurableApplicationContext context, RaftNode<Long, Long> node, Coordination raft, Job job, Witness witness) {
+            ConfigurableApplicationContext context,
+            RaftNode<Long, Long> node,
+            Coordination raft,
+            Job job,
+            Witness witness) {
         HealthReport health() {
             return context.getBean(NodeRunner.class).health();
         }
 
         List<Member> voters() {
-            return node.membership().members().stream().filter(member -> !member.learner()).toList();
+            return node.membership().members().stream()
+                    .filter(member -> !member.learner())
+                    .toList();
         }
 
         double bootstraps(String origin) {
-            return context.getBean(MeterRegistry.class).get("raft.bootstraps").tag("origin", origin).counter().count();
+            return context.getBean(MeterRegistry.class)
+                    .get("raft.bootstraps." + origin)
+                    .counter()
+                    .count();
         }
     }
 
@@ -153,14 +162,22 @@ class DiscoveryTest {
         first.node.propose(5L).block(Soon.LIMIT);
 
         Pod second = start(freeAddress());
-        assertThat(second.context.getBean(Total.class).value()).as("the state of an instance that is ready").isEqualTo(5);
+        assertThat(second.context.getBean(Total.class).value())
+                .as("the state of an instance that is ready")
+                .isEqualTo(5);
         Pod third = start(freeAddress());
         Soon.until("three voters", () -> third.voters().size() == 3 && !third.witness.groups.isEmpty());
         assertThat(third.witness.groups).singleElement().matches(group -> !group.byThisInstance());
 
         List<Pod> pods = new ArrayList<>(List.of(first, second, third));
-        Soon.until("a leader", () -> pods.stream().anyMatch(pod -> pod.node.status().leadership().leading()));
-        Pod leader = pods.stream().filter(pod -> pod.node.status().leadership().leading()).findFirst().orElseThrow();
+        Soon.until(
+                "a leader",
+                () -> pods.stream()
+                        .anyMatch(pod -> pod.node.status().leadership().leading()));
+        Pod leader = pods.stream()
+                .filter(pod -> pod.node.status().leadership().leading())
+                .findFirst()
+                .orElseThrow();
         pods.remove(leader);
         stopsInOrder(leader, pods.get(0));
     }
@@ -169,14 +186,19 @@ class DiscoveryTest {
         String silent = freeAddress();
         listed.add(silent);
         Pod first = start(freeAddress()); // is ready without a group, or the first rollout would hang
-        Soon.until("health names the address, and what to do", () -> String.valueOf(first.health().details().get("reason"))
-                .contains("POST /actuator/raft/bootstrap-without/" + silent));
+        Soon.until(
+                "health names the address, and what to do",
+                () -> String.valueOf(first.health().details().get("reason"))
+                        .contains("POST /actuator/raft/bootstrap-without/" + silent));
         assertThat(first.health().status()).isEqualTo(HealthReport.Status.OUT_OF_SERVICE);
 
         RaftEndpoint endpoint = new RaftEndpoint(first.node);
-        assertThat(endpoint.act("bootstrap-without", "127.0.0.1:1", null).getStatus()).isEqualTo(422);
+        assertThat(endpoint.act("bootstrap-without", "127.0.0.1:1", null).getStatus())
+                .isEqualTo(422);
         assertThat(endpoint.act("bootstrap-without", silent, null).getStatus()).isEqualTo(200);
-        Soon.until("a group", () -> !first.witness.groups.isEmpty() && first.health().status() == HealthReport.Status.UP);
+        Soon.until(
+                "a group",
+                () -> !first.witness.groups.isEmpty() && first.health().status() == HealthReport.Status.UP);
         listed.remove(silent);
 
         assertThat(first.witness.groups)
@@ -202,23 +224,31 @@ class DiscoveryTest {
         CountDownLatch mayEnd = new CountDownLatch(1);
         leader.witness.mayEnd = mayEnd;
 
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(leader.context::close, task -> new Thread(task).start());
+        CompletableFuture<Void> closed =
+                CompletableFuture.runAsync(leader.context::close, task -> new Thread(task).start());
         try {
             Soon.until("no new calls", () -> leader.job.run(Mono.just("new")).block(Soon.LIMIT) == null);
             other.node.propose(1L).block(Soon.LIMIT);
-            assertThat(leader.node.status().leadership().leading()).as("while its job runs").isTrue();
+            assertThat(leader.node.status().leadership().leading())
+                    .as("while its job runs")
+                    .isTrue();
             work.tryEmitValue("done");
             assertThat(run).succeedsWithin(Soon.LIMIT).isEqualTo("done");
 
-            Soon.until("the vote is gone", () -> other.voters().stream().noneMatch(voter -> voter.id().equals(id)));
-            assertThat(leader.node.propose(1L).block(Soon.LIMIT)).as("a request under way").isNotNull();
+            Soon.until(
+                    "the vote is gone",
+                    () -> other.voters().stream().noneMatch(voter -> voter.id().equals(id)));
+            assertThat(leader.node.propose(1L).block(Soon.LIMIT))
+                    .as("a request under way")
+                    .isNotNull();
             assertThat(holds).as("its lock").isTrue();
         } finally {
             mayEnd.countDown();
         }
         assertThat(closed).succeedsWithin(Soon.LIMIT);
         Soon.until("it is removed", () -> other.node.membership().members().size() == 2);
-        assertThat(other.raft.lock("stock").hold(Mono.just(7)).block(Soon.LIMIT)).isEqualTo(7);
+        assertThat(other.raft.lock("stock").hold(Mono.just(7)).block(Soon.LIMIT))
+                .isEqualTo(7);
     }
 
     private void shareOneCertificate() throws Exception {
@@ -242,7 +272,8 @@ class DiscoveryTest {
         Pod voter = start(lost);
         voter.node.ready().block(Soon.LIMIT);
         voter.raft.map("limits", Codec.int64()).put("orders", 7L).block(Soon.LIMIT);
-        long fence = voter.raft.lock("stock").hold(grant -> Mono.just(grant.fence())).block(Soon.LIMIT);
+        long fence =
+                voter.raft.lock("stock").hold(grant -> Mono.just(grant.fence())).block(Soon.LIMIT);
         Pod survivor = start(network.freeAddress());
         long term = survivor.node.status().leadership().term();
 
@@ -253,10 +284,18 @@ class DiscoveryTest {
         Soon.until("the job runs", () -> survivor.job.run(Mono.just("ran")).block(Soon.LIMIT) != null);
         Soon.until("the event", () -> survivor.witness.groups.size() == 2);
         assertThat(survivor.witness.groups.get(1).origin()).isEqualTo(GroupBegan.Origin.SURVIVOR);
-        Soon.until("the meter", () -> survivor.bootstraps("survivor") == 1);
+        Soon.until("the meter", () -> survivor.bootstraps("from.survivor") == 1);
         assertThat(survivor.node.status().leadership().term()).isGreaterThan(term);
-        assertThat(survivor.raft.map("limits", Codec.int64()).get("orders").block(Soon.LIMIT)).isEqualTo(7);
-        assertThat(survivor.raft.lock("stock").hold(grant -> Mono.just(grant.fence())).block(Soon.LIMIT))
+        assertThat(survivor.raft
+                        .map("limits", Codec.int64())
+                        .get("orders")
+                        .block(Soon.LIMIT)
+                        .value())
+                .isEqualTo(7);
+        assertThat(survivor.raft
+                        .lock("stock")
+                        .hold(grant -> Mono.just(grant.fence()))
+                        .block(Soon.LIMIT))
                 .isGreaterThan(fence);
     }
 }

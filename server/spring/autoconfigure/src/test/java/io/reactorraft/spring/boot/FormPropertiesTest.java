@@ -31,8 +31,10 @@ class FormPropertiesTest {
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class));
-    private final ApplicationContextRunner byDns = application.withPropertyValues("reactor-raft.discovery.name=localhost");
-    private final ApplicationContextRunner byBean = application.withBean(Discovery.class, () -> () -> Mono.just(Set.of()));
+    private final ApplicationContextRunner byDns =
+            application.withPropertyValues("reactor-raft.discovery.name=localhost");
+    private final ApplicationContextRunner byBean =
+            application.withBean(Discovery.class, () -> () -> Mono.just(Set.of()));
 
     @TempDir
     Path directory;
@@ -96,7 +98,8 @@ class FormPropertiesTest {
         String accept = "reactor-raft.discovery.state-may-be-lost";
         assertRefused(byBean.withBean(Total.class), accept, Total.class.getName(), accept + "=true");
         assertRefused(
-                byBean.withBean(RaftNodeBuilderCustomizer.class, () -> builder -> builder.part("visitors", new Total())),
+                byBean.withBean(
+                        RaftNodeBuilderCustomizer.class, () -> builder -> builder.part("visitors", new Total())),
                 accept,
                 "the part 'visitors'",
                 accept + "=true");
@@ -115,8 +118,10 @@ class FormPropertiesTest {
     void anEmptyValueSwitchesOffWhatAnotherFileHasSetAndABareNumberMeansSeconds() {
         byBean.withPropertyValues("reactor-raft.id=", "reactor-raft.members= ", "reactor-raft.discovery.settle=45")
                 .run(context -> {
-                    assertThat(context.getBean(RaftNode.class).selfManaged()).isPresent();
-                    assertThat(context.getBean(DiscoveryProperties.class).settle()).isEqualTo(Duration.ofSeconds(45));
+                    RaftNode<?, ?> node = context.getBean(RaftNode.class);
+                    assertThat(node.selfManaged()).isPresent();
+                    assertThat(context.getBean(DiscoveryProperties.class).settle())
+                            .isEqualTo(Duration.ofSeconds(45));
                 });
     }
 
@@ -132,10 +137,16 @@ class FormPropertiesTest {
                 .withPropertyValues("reactor-raft.standalone=true", "reactor-raft.data-dir=" + directory)
                 .run(context -> {
                     RaftNode<Long, Long> node = context.getBean(RaftNode.class);
-                    assertThat(node.ready().then(node.propose(5L)).map(Applied::result).block(Soon.LIMIT))
+                    assertThat(node.ready()
+                                    .then(node.propose(5L))
+                                    .map(Applied::result)
+                                    .block(Soon.LIMIT))
                             .isEqualTo(5);
                     assertThat(context.getBean(RaftLeadership.class).isLeader()).isTrue();
-                    assertThat(context.getBean(Coordination.class).lock("stock").hold(Mono.just(7)).block(Soon.LIMIT))
+                    assertThat(context.getBean(Coordination.class)
+                                    .lock("stock")
+                                    .hold(Mono.just(7))
+                                    .block(Soon.LIMIT))
                             .isEqualTo(7);
                     assertThat(directory).isEmptyDirectory();
                 });
@@ -156,8 +167,12 @@ class FormPropertiesTest {
             assertThat(context).doesNotHaveBean(Coordination.class);
             assertThat(node.status().parts()).isEmpty();
         });
-        onlyTheStarter.withPropertyValues("reactor-raft.jobs.memory=true").run(context -> assertThat(
-                        context.getBean(Coordination.class).lock("stock").hold(Mono.just(7)).block(Soon.LIMIT))
-                .isEqualTo(7));
+        onlyTheStarter
+                .withPropertyValues("reactor-raft.jobs.memory=true")
+                .run(context -> assertThat(context.getBean(Coordination.class)
+                                .lock("stock")
+                                .hold(Mono.just(7))
+                                .block(Soon.LIMIT))
+                        .isEqualTo(7));
     }
 }

@@ -4,6 +4,7 @@ import io.reactorraft.Leadership;
 import io.reactorraft.Role;
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.Leader;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
 import java.time.Duration;
@@ -54,7 +55,8 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
      *
      * @param other the leader, if it is another instance
      */
-    private record State(long term, @Nullable String other, @Nullable Grant own) {}
+    private record State(
+            long term, @Nullable String other, @Nullable Grant own) {}
 
     /** Asks for the election at {@link #stand}, since a context that is only built must not connect. */
     public ApplicationLeadership(Supplier<Election> election, String group, String instance) {
@@ -85,8 +87,8 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
                 .retryWhen(again("follow"))
                 .publishOn(thread, 1)
                 .subscribe(leader -> saw(
-                        leader.map(Election.Leader::instance).orElse(null),
-                        leader.map(Election.Leader::fence).orElse(0L))));
+                        leader.map(Leader::instance).orElse(null),
+                        leader.map(Leader::fence).orElse(0L))));
         standing.update(candidacy());
     }
 

@@ -6,15 +6,18 @@ import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Refusals;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /** Turns the properties into the builder of a client, and names the property that it refuses. Opens nothing. */
 public final class ClientAssembly {
     private static final String NAMESPACE = "reactor-raft.namespace";
+    private static final String SESSION_TIME = "reactor-raft.coordination.session-time";
     private static final String TOKEN = "reactor-raft.client.token";
     private static final String TOKEN_FILE = "reactor-raft.client.token-file";
 
@@ -36,6 +39,9 @@ public final class ClientAssembly {
                 .toList();
         RaftClientBuilder builder = checked(Form.SERVERS_PROPERTY, () -> RaftClient.builder(servers));
         checked(NAMESPACE, () -> builder.namespace(namespace()));
+        Binder.get(environment)
+                .bind(SESSION_TIME, Duration.class)
+                .ifBound(time -> checked(SESSION_TIME, () -> builder.sessionTime(time)));
         signIn(builder);
         return properties.client().tls() ? builder.tls() : builder;
     }
@@ -64,7 +70,8 @@ public final class ClientAssembly {
 
     private void refuseNodeProperties() {
         List<String> wrong = Stream.concat(
-                        Exclusions.OF_FIXED_MEMBERS.stream(), Stream.of(Form.DISCOVERY_PROPERTY, "reactor-raft.data-dir"))
+                        Exclusions.OF_FIXED_MEMBERS.stream(),
+                        Stream.of(Form.DISCOVERY_PROPERTY, "reactor-raft.data-dir"))
                 .filter(property -> Exclusions.isSet(environment, property))
                 .toList();
         if (!wrong.isEmpty()) {

@@ -13,12 +13,28 @@ public record ClientMeters(RaftClient client, RaftLeadership leadership, String 
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        gauge(registry, "raft.has.leader", "whether this instance knows a leader of the application",
+        gauge(
+                registry,
+                "raft.has.leader",
+                "whether this instance knows a leader of the application",
                 () -> leadership.current().leaderId() == null ? 0 : 1);
-        gauge(registry, "raft.is.leader", "whether this instance leads the application", () -> leadership.isLeader() ? 1 : 0);
-        gauge(registry, "raft.term", "the fencing token of the application's latest leader", () -> leadership.current().term());
-        gauge(registry, "raft.client.available", "whether a server answers", () -> client.status().available() ? 1 : 0);
-        FunctionCounter.builder("raft.client.connects", client, each -> each.status().connects())
+        gauge(
+                registry,
+                "raft.is.leader",
+                "whether this instance leads the application",
+                () -> leadership.isLeader() ? 1 : 0);
+        gauge(
+                registry,
+                "raft.term",
+                "the fencing token of the application's latest leader",
+                () -> leadership.current().term());
+        gauge(
+                registry,
+                "raft.client.available",
+                "whether a server answers",
+                () -> client.status().available() ? 1 : 0);
+        FunctionCounter.builder(
+                        "raft.client.connects", client, each -> each.status().connects())
                 .description("connections that the client has made to a server")
                 .tag("group", group)
                 .register(registry);

@@ -36,8 +36,9 @@ public final class ClientRunner implements Runner, SmartLifecycle, DisposableBea
     @Override
     public void start() {
         if (ended) {
-            throw new IllegalStateException("The Raft client was closed with its application context, and cannot start again."
-                    + " Close this context and make a new one.");
+            throw new IllegalStateException(
+                    "The Raft client was closed with its application context, and cannot start again."
+                            + " Close this context and make a new one.");
         }
         inItsPhase = true;
         if (keepsAlive) {

@@ -7,15 +7,12 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Refusals;
-import io.reactorraft.wal.ChronicleLogStore;
-import io.reactorraft.wal.WalConfig;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /** Turns {@code reactor-raft.discovery.*} into a builder, and names the property that it refuses. Opens nothing. */
@@ -54,10 +51,6 @@ public final class DiscoveredNode {
         String application = environment.getProperty("spring.application.name", "");
         if (discovery.serviceNames().isEmpty() && StringUtils.hasText(application)) {
             builder.clusterId(application.strip()); // an old address may belong to another application by now
-        }
-        if (ClassUtils.isPresent(
-                "io.reactorraft.wal.ChronicleLogStore", getClass().getClassLoader())) {
-            LogWithoutFsync.giveTo(builder);
         }
         if (Exclusions.isSet(environment, "reactor-raft.data-dir")) {
             LOG.warn(
@@ -112,14 +105,6 @@ public final class DiscoveredNode {
                     String.valueOf(refused.getMessage())
                             .replaceFirst("^\\w+ ", ""), // without the builder's name for it
                     "Change " + PREFIX + property + ", or remove it to use the default.");
-        }
-    }
-
-    /** A class of its own, since an application with its own log may lack the library. */
-    private static final class LogWithoutFsync {
-        /** No process opens the directory of a membership again. */
-        static void giveTo(RaftNodeBuilder<?, ?> builder) {
-            builder.logStores(() -> new ChronicleLogStore(WalConfig.defaults().withSyncEntries(false)));
         }
     }
 }

@@ -1,0 +1,148 @@
+package io.reactorraft.spring.boot;
+
+import static io.reactorraft.spring.boot.FormPropertiesTest.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.reactorraft.Leadership;
+import io.reactorraft.RaftNode;
+import io.reactorraft.client.RaftClient;
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
+import io.reactorraft.spring.boot.internal.client.ClientProperties;
+import io.reactorraft.testkit.FreePorts;
+import io.reactorraft.testkit.TestRaft;
+import java.util.concurrent.CompletableFuture;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.util.ClassUtils;
+import reactor.core.publisher.Mono;
+
+/** A client whose server does not run. The starter of the client has the test against a real server. */
+class RaftClientAutoConfigurationTest {
+    private final String server = "127.0.0.1:" + FreePorts.one();
+    private final ApplicationContextRunner client = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(allOfOurs()))
+            .withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class))
+            .withPropertyValues("spring.application.name=orders", "reactor-raft.servers= " + server + " ,");
+
+    static class Job {
+        @LeaderOnly
+        Mono<String> run(Mono<String> work) {
+            return work;
+        }
+    }
+
+    private static Class<?>[] allOfOurs() {
+        return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                .filter(name -> name.startsWith("io.reactorraft.") && !name.contains("Boot4"))
+                .map(name -> ClassUtils.resolveClassName(name, null))
+                .toArray(Class<?>[]::new);
+    }
+
+    @Test
+    void itStartsWithoutItsServersAndHasTheBeansOfANode() {
+        client.withBean(Job.class)
+                .withPropertyValues("reactor-raft.client.token=secret")
+                .run(context -> {
+                    assertThat(context)
+                            .doesNotHaveBean(RaftNode.class)
+                            .hasSingleBean(Coordination.class)
+                            .hasSingleBean(RaftLeadership.class)
+                            .hasSingleBean(LockProvider.class)
+                            .hasSingleBean(LockRegistry.class);
+                    assertThat(context.getBean(Job.class).run(Mono.just("ran")).block(Soon.LIMIT))
+                            .isNull();
+                    assertThat(context.getBean(ClientProperties.class))
+                            .asString()
+                            .doesNotContain("secret");
+
+                    HealthIndicator indicator = context.getBean("raftHealthIndicator", HealthIndicator.class);
+                    Soon.until(
+                            "health names the server",
+                            () -> String.valueOf(indicator.health().getDetails().get("reason"))
+                                    .contains(server));
+                    assertThat(indicator.health()).extracting(Health::getStatus).isEqualTo(Status.OUT_OF_SERVICE);
+
+                    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+                    context.getBean("raftClientMeters", MeterBinder.class).bindTo(meters);
+                    assertThat(meters.get("raft.client.available").gauge().value())
+                            .isZero();
+                });
+    }
+
+    @Test
+    void theWorkOfALeadershipEndsWithItAndTheNextTermIsHigher() {
+        try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
+            RaftNode<?, ?> node = raft.node();
+            Coordination coordination = Coordination.of(node);
+            node.start().block(Soon.LIMIT);
+            client.withBean(Job.class)
+                    .withPropertyValues("reactor-raft.id=" + node.id())
+                    .withBean(Coordination.class, () -> coordination)
+                    .run(context -> {
+                        ApplicationLeadership leadership = context.getBean(ApplicationLeadership.class);
+                        Leadership first =
+                                leadership.changes().filter(Leadership::leading).blockFirst(Soon.LIMIT);
+                        assertThat(first.term())
+                                .isEqualTo(coordination
+                                        .leadership(ApplicationLeadership.NAME)
+                                        .grant()
+                                        .orElseThrow()
+                                        .fence());
+                        CompletableFuture<String> endless =
+                                context.getBean(Job.class).run(Mono.never()).toFuture();
+                        assertThat(endless).isNotDone();
+
+                        leadership.standBack();
+
+                        assertThat(endless).succeedsWithin(Soon.LIMIT).isNull();
+                        Soon.until(
+                                "a later term",
+                                () -> leadership.isLeader()
+                                        && leadership.current().term() > first.term());
+                    });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "reactor-raft.members=n1=127.0.0.1:7001, members, makes this one a client, Remove reactor-raft.members",
+        "reactor-raft.discovery.name=orders-raft, discovery.name, makes this one a client, Stop all instances",
+        "spring.application.name=, namespace, neither is spring.application.name, Set spring.application.name",
+        "reactor-raft.servers=http://127.0.0.1:8001, servers, http://127.0.0.1:8001, Correct reactor-raft.servers",
+        "reactor-raft.ssl.bundle=none, ssl.bundle, no SSL bundle named 'none', spring.ssl.bundle"
+    })
+    void aWrongPropertyIsNamed(String line, String property, String reason, String action) {
+        assertRefused(client.withPropertyValues(line), "reactor-raft." + property, reason, action);
+    }
+
+    @Test
+    void aStateMachineWouldNotBeReplicated() {
+        assertRefused(client.withBean("total", Total.class), "reactor-raft.servers", "'total'", "embed a node");
+    }
+
+    @Test
+    void theStarterOfANodeLacksTheClient() {
+        assertRefused(
+                client.withClassLoader(new FilteredClassLoader(RaftClient.class)),
+                "reactor-raft.servers",
+                "reactor-raft-client",
+                "reactor-raft-spring-boot-starter-client");
+    }
+}
