@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
+import io.reactorraft.spring.boot.internal.client.ClientRunner;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
@@ -14,13 +15,16 @@ final class ClientLifecycle implements SmartLifecycle {
     /** So no job misses its first run. An application starts without its servers, too, and its health says why they do not answer. */
     private static final Duration FIRST_DECISIONS = Duration.ofSeconds(5);
 
+    private final ClientRunner runner;
     private final @Nullable ApplicationLeadership leadership;
     private final Shutdown shutdown;
     private final Leaving leaving;
     private volatile boolean running;
 
     /** {@code leadership}: null if the application has a {@code RaftLeadership} of its own. */
-    ClientLifecycle(@Nullable ApplicationLeadership leadership, Shutdown shutdown, Leaving leaving) {
+    ClientLifecycle(
+            ClientRunner runner, @Nullable ApplicationLeadership leadership, Shutdown shutdown, Leaving leaving) {
+        this.runner = runner;
         this.leadership = leadership;
         this.shutdown = shutdown;
         this.leaving = leaving;
@@ -36,6 +40,7 @@ final class ClientLifecycle implements SmartLifecycle {
         Mono.when(
                         leadership == null ? Mono.empty() : leadership.decided(),
                         leaving.guards().decided())
+                .or(runner.unavailable())
                 .timeout(FIRST_DECISIONS, Mono.empty())
                 .onErrorComplete()
                 .block();

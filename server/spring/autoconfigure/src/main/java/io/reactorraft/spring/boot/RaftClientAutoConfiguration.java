@@ -127,8 +127,11 @@ public class RaftClientAutoConfiguration {
 
         @Bean
         ClientLifecycle raftClientLifecycle(
-                ObjectProvider<ApplicationLeadership> leadership, Shutdown shutdown, Leaving leaving) {
-            return new ClientLifecycle(leadership.getIfAvailable(), shutdown, leaving);
+                ClientRunner runner,
+                ObjectProvider<ApplicationLeadership> leadership,
+                Shutdown shutdown,
+                Leaving leaving) {
+            return new ClientLifecycle(runner, leadership.getIfAvailable(), shutdown, leaving);
         }
     }
 

@@ -1,6 +1,9 @@
 /**
  * Auto-configuration of a Raft node for Spring Boot 3.5 and 4. Each subject begins at its {@code …AutoConfiguration}.
  *
+ * <p>{@code internal.form} says whether the application has fixed members, discovery, a group of one, or servers. {@code ApplicationBeans}
+ * are those of every form.
+ *
  * <h2>The node: {@code RaftAutoConfiguration}</h2>
  *
  * <ul>
@@ -13,9 +16,18 @@
  * <li>Events: {@code LeadershipEvents} and {@code LeadershipStreams}.
  * </ul>
  *
+ * <p>{@code internal.discovery} has the settings, the event and the report of a group that looks after itself.
+ *
+ * <h2>The client: {@code RaftClientAutoConfiguration}</h2>
+ *
+ * <p>{@code internal.client} makes the client and the application's leadership. {@code ClientLifecycle} stands for the leaderships, and
+ * gives them up.
+ *
  * <h2>Jobs</h2>
  *
- * <p>The package {@code internal.jobs} runs the {@code @LeaderOnly} methods.
+ * <p>The package {@code internal.jobs} runs the {@code @LeaderOnly} methods, and {@code internal.monitoring} shows them. They begin at
+ * {@code RaftJobsAutoConfiguration} and {@code RaftJobsActuatorAutoConfiguration}. {@code RaftDisabledAutoConfiguration} is for an
+ * application without a group.
  *
  * <h2>Integrations</h2>
  *

@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.WebApplicationType;
@@ -261,8 +262,9 @@ class DiscoveryTest {
         }
     }
 
-    /** Takes the ten seconds for which a member waits before it gives its group up. */
+    /** Takes the ten seconds for which a member waits before it gives its group up, so only a campaign of full length has it. */
     @Tag("campaign")
+    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
     @Test
     void beansAndJobsGoOnInTheGroupThatFollowsALostMajority() throws Exception {
         InMemoryNetwork network = new InMemoryNetwork(Schedulers.parallel(), 1);

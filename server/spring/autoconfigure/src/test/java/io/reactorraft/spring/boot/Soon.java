@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 
 /** Waits for what happens on other threads. */
 public final class Soon {
@@ -15,7 +16,7 @@ public final class Soon {
             if (System.nanoTime() > end) {
                 throw new AssertionError("not within " + LIMIT + ": " + what);
             }
-            Thread.onSpinWait();
+            LockSupport.parkNanos(100_000); // leaves the cores to those threads
         }
     }
 }

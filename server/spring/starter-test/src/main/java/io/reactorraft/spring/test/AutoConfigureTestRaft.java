@@ -39,8 +39,7 @@ import org.springframework.test.context.TestPropertySource;
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-// The node is started by the second one, which tests of a slice like @WebFluxTest leave out. The third one needs its
-// library.
+// The node is started by the second one, which tests of a slice like @WebFluxTest leave out.
 @ImportAutoConfiguration({
     TestRaftAutoConfiguration.class,
     RaftAutoConfiguration.class,

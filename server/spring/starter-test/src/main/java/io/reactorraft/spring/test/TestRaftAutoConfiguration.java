@@ -15,7 +15,10 @@ import org.springframework.util.ClassUtils;
 /** The beans of {@link AutoConfigureTestRaft}. The starter then makes no node of its own, and starts and stops this one. */
 @AutoConfiguration(before = RaftAutoConfiguration.class)
 public class TestRaftAutoConfiguration {
-    /** Another name than that of the starter, which an application may have given to a node of its own. */
+    /**
+     * Another name than that of the starter, which an application may have given to a node of its own. The starter makes no client of
+     * servers if it finds a bean of this name.
+     */
     private static final String NODE = "testRaftNode";
 
     private static final String COORDINATION = "io.reactorraft.coordination.Coordination";
@@ -48,7 +51,7 @@ public class TestRaftAutoConfiguration {
         return raft;
     }
 
-    /** A class of its own, as most applications lack the library. */
+    /** A class of its own, as an application may have excluded the library. */
     private static final class CoordinationPart {
         static void addTo(TestRaft raft) {
             raft.part("coordination", Coordination::state);

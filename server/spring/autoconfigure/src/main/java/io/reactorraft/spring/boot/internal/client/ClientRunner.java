@@ -13,11 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Keeps the process alive while the client runs, reports the client's health, and closes the client after all else. */
 public final class ClientRunner implements Runner, SmartLifecycle, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ClientRunner.class);
+    private static final Duration LOOK = Duration.ofMillis(100);
 
     private final RaftClient client;
     private final Duration stopGrace;
@@ -44,6 +46,15 @@ public final class ClientRunner implements Runner, SmartLifecycle, DisposableBea
         if (keepsAlive) {
             keepAlive.begin();
         }
+    }
+
+    /** Completes once the client knows that it cannot use its servers. */
+    public Mono<Void> unavailable() {
+        return Flux.interval(LOOK)
+                .onBackpressureDrop()
+                .filter(look -> client.status().lastFailure() != null)
+                .next()
+                .then();
     }
 
     @Override

@@ -84,7 +84,7 @@ public final class DiscoveredNode {
             throw refusals.of(
                     PREFIX + "port",
                     "a port is 1 to " + MAX_PORT + ", got " + port,
-                    "Set the same port on all instances, or remove the property to use 7001.");
+                    "Set " + PREFIX + "port alike on all instances, or remove it to use 7001.");
         }
         try {
             return Discovery.dns(String.valueOf(properties.name()), port);
