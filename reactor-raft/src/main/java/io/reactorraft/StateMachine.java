@@ -133,4 +133,12 @@ public interface StateMachine<C, R> {
     default boolean acceptsLoss() {
         return false;
     }
+
+    /**
+     * The index of the latest entry whose effect somebody on another member waits for, or 0. The node asks after it has applied entries.
+     * Followers learn of a commit with the next entries, or up to 5 ms later. If this answer has changed, the leader tells them at once.
+     */
+    default long awaitedIndex() {
+        return 0;
+    }
 }

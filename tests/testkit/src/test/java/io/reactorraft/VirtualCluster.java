@@ -344,6 +344,7 @@ public final class VirtualCluster {
         public final List<Integer> versions = new ArrayList<>();
         public final List<Instant> setBackTo = new ArrayList<>();
         public final List<Integer> begunAnew = new ArrayList<>();
+        public long awaitedIndex;
         private int version = 1;
         private boolean first;
         private @Nullable RuntimeException unrestorable;
@@ -353,6 +354,11 @@ public final class VirtualCluster {
 
         public Journal(String id) {
             this.id = id;
+        }
+
+        @Override
+        public long awaitedIndex() {
+            return awaitedIndex;
         }
 
         /** How its node ended; null: it has not, or failed. */

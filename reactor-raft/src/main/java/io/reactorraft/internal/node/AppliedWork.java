@@ -18,15 +18,26 @@ import reactor.core.publisher.Mono;
 final class AppliedWork implements ApplyListener {
     private final NodeComponents<?, ?> parts;
     private final LeaseKeeping leases;
+    private final HeldMessages messages;
+    private long awaitedIndex;
 
-    AppliedWork(NodeComponents<?, ?> parts, LeaseKeeping leases) {
+    AppliedWork(NodeComponents<?, ?> parts, LeaseKeeping leases, HeldMessages messages) {
+        this.messages = messages;
         this.parts = parts;
         this.leases = leases;
     }
 
     @Override
     public void applied(Message work, List<Entry> changes, Roster roster) {
-        follow(changes, roster, core -> work.getResponsesList().forEach(core::step));
+        long awaitedBefore = awaitedIndex;
+        awaitedIndex = parts.applier().machines().awaitedIndex();
+        boolean isAwaited = awaitedIndex != awaitedBefore;
+        follow(changes, roster, core -> {
+            if (isAwaited) {
+                messages.releaseCommits(core);
+            }
+            work.getResponsesList().forEach(core::step);
+        });
         parts.snapshots().consider();
     }
 

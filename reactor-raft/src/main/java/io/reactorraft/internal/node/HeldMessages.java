@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A new commit index by itself. The next append tells it, too. One that makes a configuration count leaves at once, since members
- *       that it removes hear nothing more.
+ *       that it removes hear nothing more. So does a commit index that a state machine awaits.
  *   <li>The question whether this node still leads, which reads wait for, to more members than it needs.
  * </ul>
  *
@@ -147,12 +147,20 @@ final class HeldMessages {
 
     /** Sends all that is held, if this node still leads the term that it speaks of. */
     void release(RawNode core) {
-        for (Map<String, Message> held : List.of(appends, questions)) {
-            held.values().stream()
-                    .filter(message -> core.role() == RaftRole.LEADER && message.getTerm() == core.term())
-                    .filter(filter::maySend)
-                    .forEach(this::transmit);
-            held.clear();
-        }
+        releaseCommits(core);
+        release(core, questions);
+    }
+
+    /** Somebody on a follower may wait for what is committed. */
+    void releaseCommits(RawNode core) {
+        release(core, appends);
+    }
+
+    private void release(RawNode core, Map<String, Message> held) {
+        held.values().stream()
+                .filter(message -> core.role() == RaftRole.LEADER && message.getTerm() == core.term())
+                .filter(filter::maySend)
+                .forEach(this::transmit);
+        held.clear();
     }
 }

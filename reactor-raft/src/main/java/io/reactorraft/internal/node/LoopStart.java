@@ -34,7 +34,10 @@ final class LoopStart {
         RawNode core = recovery.core(node.threads().seed());
         Configurations configurations = parts.configurations();
         LeaseKeeping leases = new LeaseKeeping(node, parts.applier(), core);
-        AppliedWork applied = new AppliedWork(parts, leases);
+        MessageFilter filter = new MessageFilter(parts);
+        LogQueue log = new LogQueue(node, filter::maySend, parts.applier());
+        HeldMessages messages = new HeldMessages(parts, filter, log);
+        AppliedWork applied = new AppliedWork(parts, leases, messages);
         parts.applier().begin(applied);
         if (parts.applier().view().index() > 0) {
             configurations.beginWith(parts.applier().view().roster());
@@ -45,8 +48,6 @@ final class LoopStart {
         parts.members().begin(recovery.isToJoin());
 
         LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
-        MessageFilter filter = new MessageFilter(parts);
-        LogQueue log = new LogQueue(node, filter::maySend, parts.applier());
         PeerSurvey survey = new PeerSurvey(parts);
         TickWork ticks = new TickWork(parts, ticker, leases, log, lostLeader, survey);
         node.loop()
@@ -59,7 +60,6 @@ final class LoopStart {
                         parts.status(),
                         new Eviction(node),
                         ticks);
-        HeldMessages messages = new HeldMessages(parts, filter, log);
         ReadyPipeline pipeline = new ReadyPipeline(parts, messages, log);
         node.loop().readies().subscribe(pipeline);
         leases.begin(core);

@@ -149,4 +149,13 @@ public final class Machines<C, R> {
     public boolean needOneThread() {
         return all().anyMatch(each -> each.machine().state().needsOneThread());
     }
+
+    /** The highest {@link StateMachine#awaitedIndex}. Apply thread. */
+    public long awaitedIndex() {
+        long highest = application.machine().state().awaitedIndex();
+        for (PartState part : parts()) {
+            highest = Math.max(highest, part.machine().state().awaitedIndex());
+        }
+        return highest;
+    }
 }

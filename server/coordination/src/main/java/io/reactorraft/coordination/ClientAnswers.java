@@ -36,7 +36,7 @@ final class ClientAnswers {
             case TAKEN -> Outcome.TAKEN;
             case OVER -> Outcome.OVER;
             case MISTAKE -> throw new RaftException.Rejected(result.getMistake());
-            case UNTOLD, UNRECOGNIZED -> command.getAcquire().getIfFree() ? Outcome.TAKEN : Outcome.OVER;
+            case UNTOLD, REJECTED, UNRECOGNIZED -> command.getAcquire().getIfFree() ? Outcome.TAKEN : Outcome.OVER;
         };
     }
 

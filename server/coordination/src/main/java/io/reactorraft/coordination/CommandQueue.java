@@ -1,25 +1,34 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import java.util.function.Consumer;
 import reactor.core.scheduler.Scheduler;
 
 /**
  * Proposes commands in their order, only so many at a time: after an election a process may have to ask for all its names again. Its
- * callers bound how many wait. On the owner's thread, where it also tells the answers.
+ * callers bound how many wait. Commands that are sent before the owner's thread runs out of work share an entry, so none waits for company.
+ * On the owner's thread, where it also tells the answers.
  */
 final class CommandQueue {
     /** Enough to keep a group busy, and far from what its nodes refuse. */
     static final int MAX_IN_FLIGHT = 512;
 
+    /** Commands in one entry. */
+    static final int MAX_BATCH = 128;
+
     private final Backend backend;
     private final Scheduler owner;
-    private final Queue<Message> waiting = new ArrayDeque<>();
+    private final Deque<Message> waiting = new ArrayDeque<>();
     private int inFlight;
+    private boolean isSendingDue;
+    private boolean wasBatchRefused;
 
     private record Message(Command command, Consumer<Result> answered, Consumer<Throwable> failed) {}
 
@@ -30,25 +39,86 @@ final class CommandQueue {
 
     void send(Command command, Consumer<Result> answered, Consumer<Throwable> failed) {
         waiting.add(new Message(command, answered, failed));
-        sendNext();
+        if (!sharesEntries()) {
+            sendNext();
+        } else if (!isSendingDue) {
+            isSendingDue = true;
+            owner.schedule(() -> {
+                isSendingDue = false;
+                sendNext();
+            });
+        }
     }
 
     /** Forgets what was not proposed yet, and tells nobody. */
     void clear() {
         waiting.clear();
+        wasBatchRefused = false;
+    }
+
+    private boolean sharesEntries() {
+        return !wasBatchRefused && backend.takesBatches();
     }
 
     private void sendNext() {
         while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
-            Message next = waiting.remove();
-            inFlight++;
-            backend.propose(next.command)
-                    .publishOn(owner)
-                    .doFinally(end -> {
-                        inFlight--;
-                        sendNext();
-                    })
-                    .subscribe(next.answered, next.failed);
+            int most = sharesEntries() ? Math.min(MAX_BATCH, MAX_IN_FLIGHT - inFlight) : 1;
+            List<Message> next = new ArrayList<>();
+            while (next.size() < most && !waiting.isEmpty()) {
+                next.add(waiting.remove());
+            }
+            if (next.size() == 1) {
+                propose(next.get(0).command, 1, next.get(0).answered, next.get(0).failed);
+            } else {
+                propose(
+                        Batches.of(next.stream().map(Message::command).toList()),
+                        next.size(),
+                        all -> answer(next, all),
+                        error -> fail(next, error));
+            }
+        }
+    }
+
+    private void propose(Command command, int count, Consumer<Result> answered, Consumer<Throwable> failed) {
+        inFlight += count;
+        backend.propose(command)
+                .publishOn(owner)
+                .doFinally(end -> {
+                    inFlight -= count;
+                    sendNext();
+                })
+                .subscribe(answered, failed);
+    }
+
+    private void answer(List<Message> batch, Result all) {
+        if (all.equals(Results.FIRST_RULES)) {
+            sendSingly(batch);
+            return;
+        }
+        for (int i = 0; i < batch.size(); i++) {
+            RaftException.Rejected rejected = Batches.rejection(all.getResults(i));
+            if (rejected == null) {
+                batch.get(i).answered.accept(all.getResults(i));
+            } else {
+                batch.get(i).failed.accept(rejected);
+            }
+        }
+    }
+
+    private void fail(List<Message> batch, Throwable error) {
+        if (error
+                instanceof
+                RaftException.Rejected) { // the entry may be too large for this group, though each command fits
+            sendSingly(batch);
+        } else {
+            batch.forEach(each -> each.failed.accept(error));
+        }
+    }
+
+    private void sendSingly(List<Message> batch) {
+        wasBatchRefused = true;
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            waiting.addFirst(batch.get(i));
         }
     }
 }

@@ -63,11 +63,14 @@ final class CoordinationState implements ServedState {
     private final JobMemory jobs = new JobMemory(host);
     private final CopyOnWriteArrayList<StateListener> listeners = new CopyOnWriteArrayList<>();
     private SortedTree entries = SortedTree.empty();
+    private long lastGrantIndex;
+    private volatile boolean takesBatches;
 
     /** What the names and the jobs need. */
     private final class Host implements HeldNames.Host, JobMemory.Host {
         private Instant now = Instant.EPOCH;
         private Rules rules = Rules.FIRST;
+        private long index;
 
         @Override
         public void requireRoom(int nameBytes) {
@@ -94,6 +97,7 @@ final class CoordinationState implements ServedState {
 
         @Override
         public void granted(Request request, long fence) {
+            lastGrantIndex = index;
             listeners.forEach(each -> each.granted(request, fence));
         }
 
@@ -208,8 +212,13 @@ final class CoordinationState implements ServedState {
     public Result apply(Committed<Command> entry) {
         host.now = entry.time();
         host.rules = Rules.of(entry.version());
+        host.index = entry.index();
+        takesBatches = host.rules != Rules.FIRST;
         jobs.beforeEntry();
-        Command command = entry.command();
+        return apply(entry.command());
+    }
+
+    private Result apply(Command command) {
         return switch (command.getChangeCase()) {
             case OPEN -> open(command.getOpen());
             case BEAT -> beat(command.getBeat().getSession());
@@ -219,6 +228,7 @@ final class CoordinationState implements ServedState {
             case PUT -> put(command.getPut());
             case JOB -> host.rules == Rules.FIRST ? Results.FIRST_RULES : jobs.apply(command.getJob());
             case FREE -> host.rules == Rules.FIRST ? Results.FIRST_RULES : free(command.getFree());
+            case BATCH -> takesBatches ? Batches.apply(command.getBatch(), this::apply) : Results.FIRST_RULES;
             case CHANGE_NOT_SET -> throw unknown(command);
         };
     }
@@ -423,6 +433,7 @@ final class CoordinationState implements ServedState {
         locks.clear();
         leaderships.clear();
         jobs.clear();
+        takesBatches = false;
         entries = SortedTree.empty();
     }
 
@@ -435,6 +446,17 @@ final class CoordinationState implements ServedState {
     @Override
     public boolean needsOneThread() {
         return false;
+    }
+
+    /** A waiter learns of its grant from its own replica. */
+    @Override
+    public long awaitedIndex() {
+        return lastGrantIndex;
+    }
+
+    /** Whether the latest entry had rules that know batches. On any thread. */
+    boolean takesBatches() {
+        return takesBatches;
     }
 
     /** Locks change too often to tell everybody, and nobody asks who has one. */

@@ -126,8 +126,13 @@ final class Owner implements SessionKeeper.Listener {
      * @return completes where the application may be told; never fails
      */
     Mono<Void> release(Claim claim) {
+        return releaseForThread(claim).publishOn(workers.signals());
+    }
+
+    /** As {@link #release}, but completes on the owner's thread. That is enough to wake a thread, and runs no code of the application. */
+    Mono<Void> releaseForThread(Claim claim) {
         workers.owner().schedule(() -> end(claim));
-        return claim.released().publishOn(workers.signals());
+        return claim.released();
     }
 
     /** Whether this process has the name, as far as it can know. On any thread. */

@@ -82,6 +82,11 @@ final class ReplicaBackend implements Backend, MapStore {
     }
 
     @Override
+    public boolean takesBatches() {
+        return feeds.takesBatches();
+    }
+
+    @Override
     public Mono<Answer> ask(Query query, Consistency consistency) {
         return Queries.isKnown(query)
                 ? group.read(consistency, state -> Queries.answer(state, query))

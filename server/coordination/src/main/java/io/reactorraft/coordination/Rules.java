@@ -18,6 +18,7 @@ enum Rules {
      *   <li>The limit on gaps refuses an acquire, and never a release.
      *   <li>A request number that is in use for one name is refused for every other name.
      *   <li>A refusal tells its reason.
+     *   <li>Acquires and releases may share an entry.
      *   <li>Held names count against {@link Limits#MAX_NAME_BYTES}.
      *   <li>After a new beginning, the counter does not get ahead of the clock.
      *   <li>A session keeps its caller, and how long it has been silent.

@@ -7,6 +7,7 @@ import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.SessionNews;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.BufferOverflowStrategy;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -22,6 +23,7 @@ final class SessionFeeds implements StateListener {
     private final Group group;
     private final Workers workers;
     private final Topics<Long, SessionNews> sessions = new Topics<>();
+    private volatile @Nullable CoordinationState replica;
 
     SessionFeeds(Group group, Workers workers) {
         this.group = group;
@@ -92,6 +94,13 @@ final class SessionFeeds implements StateListener {
 
     @Override
     public void replaced(CoordinationState state) {
+        replica = state;
         sessions.followed().forEach(session -> recall(session, state, news -> sessions.tell(session, news)));
+    }
+
+    /** Whether the replica has shown that all members know batches. On any thread. */
+    boolean takesBatches() {
+        CoordinationState state = replica;
+        return state != null && state.takesBatches();
     }
 }

@@ -112,7 +112,7 @@ final class ThreadHolds {
         }
         holds.remove(key);
         boolean lost = !owner.holds(held.claim);
-        CompletableFuture<Void> free = owner.release(held.claim).toFuture();
+        CompletableFuture<Void> free = owner.releaseForThread(held.claim).toFuture();
         if (lost) {
             throw Owner.lostDuringWork(held.claim);
         }

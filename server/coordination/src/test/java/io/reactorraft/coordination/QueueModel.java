@@ -28,10 +28,13 @@ final class QueueModel {
     private final Map<String, List<Request>> leaderships = new TreeMap<>();
     private final Map<String, Request> leaders = new HashMap<>();
     private final Map<Request, Long> fences = new HashMap<>();
+    private final Set<Long> given = new HashSet<>();
     private long highest;
+    private long beforeBatch; // the grants of a batch are looked at by name, not in their order
 
     /** @throws AssertionError if the command did something else */
     void check(Command command, Result result, CoordinationState state) {
+        beforeBatch = command.hasBatch() ? highest : Long.MAX_VALUE;
         switch (command.getChangeCase()) {
             case OPEN -> {
                 sessions.add(result.getNumber());
@@ -46,12 +49,15 @@ final class QueueModel {
                 }
             }
             case ACQUIRE -> acquire(command.getAcquire());
-            case RELEASE -> {
-                Release release = command.getRelease();
-                Request request = new Request(release.getSession(), release.getRequest());
-                over.add(request);
-                queue(release.getKind(), release.getName()).remove(request);
-            }
+            case RELEASE -> release(command.getRelease());
+            case BATCH ->
+                command.getBatch().getCommandsList().forEach(each -> {
+                    if (each.hasAcquire()) {
+                        acquire(each.getAcquire());
+                    } else {
+                        release(each.getRelease());
+                    }
+                });
             default -> {
                 return;
             }
@@ -71,6 +77,12 @@ final class QueueModel {
         } else {
             queue.add(request);
         }
+    }
+
+    private void release(Release release) {
+        Request request = new Request(release.getSession(), release.getRequest());
+        over.add(request);
+        queue(release.getKind(), release.getName()).remove(request);
     }
 
     private List<Request> queue(Kind kind, String name) {
@@ -126,8 +138,10 @@ final class QueueModel {
     }
 
     private void requireRise(String of, long number) {
-        require(number > highest, () -> "the number of " + of + " is " + number + " after " + highest);
-        highest = number;
+        require(
+                number > Math.min(highest, beforeBatch) && given.add(number),
+                () -> "the number of " + of + " is " + number + " after " + highest);
+        highest = Math.max(highest, number);
     }
 
     private static void require(boolean holds, Supplier<String> otherwise) {

@@ -31,6 +31,11 @@ public interface Backend {
     /** The command may be applied more than once. Errors: as {@link io.reactorraft.RaftNode#propose}. */
     Mono<Result> propose(Command command);
 
+    /** Whether {@link #propose} takes a batch of acquires and releases now. */
+    default boolean takesBatches() {
+        return false;
+    }
+
     /** Errors: as {@link io.reactorraft.RaftNode#read}. */
     Mono<Answer> ask(Query query, Consistency consistency);
 

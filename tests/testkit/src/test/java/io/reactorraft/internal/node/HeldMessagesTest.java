@@ -104,6 +104,19 @@ class HeldMessagesTest {
         assertThat(cluster.applied(cluster.follower())).containsExactly("a", "b");
     }
 
+    @Test
+    void aCommitIndexThatAStateMachineAwaitsIsToldAtOnce() {
+        VirtualCluster cluster = new VirtualCluster(82, 3).started();
+        cluster.pass(Duration.ofSeconds(2));
+        String leader = cluster.leader();
+        cluster.machine(leader).awaitedIndex = cluster.node(leader).status().commitIndex() + 1;
+
+        Told<Applied<Long>> unused = Told.of(cluster.node(leader).propose("a"));
+        cluster.pass(Duration.ofMillis(4));
+
+        assertThat(cluster.applied(cluster.follower())).containsExactly("a");
+    }
+
     private static Told<Integer> read(VirtualCluster cluster) {
         Told<Integer> told = Told.of(cluster.node(cluster.leader()).read(() -> 1));
         cluster.pass(Duration.ofMillis(3));
