@@ -29,7 +29,7 @@ final class GroupWatch {
     static final int FOLLOWER_ROUNDS = 5;
 
     private final Instance instance;
-    private final Records records;
+    private final InstanceRecords records;
     private final LocalNode<?, ?> member;
     private final Supplier<SearchNote> own;
     private long ledNanos;
@@ -43,7 +43,7 @@ final class GroupWatch {
      */
     record Farewell(String reason, @Nullable GroupOrigin yieldsTo) {}
 
-    GroupWatch(Instance instance, Records records, LocalNode<?, ?> member, Supplier<SearchNote> own) {
+    GroupWatch(Instance instance, InstanceRecords records, LocalNode<?, ?> member, Supplier<SearchNote> own) {
         this.instance = instance;
         this.records = records;
         this.member = member;

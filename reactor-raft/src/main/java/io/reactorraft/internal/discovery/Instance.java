@@ -47,9 +47,10 @@ record Instance(
         return Mono.delay(time, threads.timers()).publishOn(control).then();
     }
 
-    /** The step, unless it fails or takes longer than so many shares of the time that a stop may take. */
-    Mono<Void> within(int shares, Mono<Void> step) {
-        return step.timeout(NodeSettings.shareOfGrace(settings.config(), shares), threads.timers())
+    /** Waits for the step, for one share of the time that a stop may take. A slower step goes on by itself. Never fails. */
+    Mono<Void> briefly(Mono<Void> step) {
+        return step.cache()
+                .timeout(NodeSettings.shareOfGrace(settings.config(), 1), threads.timers())
                 .onErrorComplete();
     }
 

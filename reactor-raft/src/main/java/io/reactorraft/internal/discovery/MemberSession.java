@@ -3,6 +3,7 @@ package io.reactorraft.internal.discovery;
 import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
 import io.reactorraft.Session;
+import io.reactorraft.internal.node.LocalNode;
 import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Mono;
 
@@ -12,9 +13,11 @@ final class MemberSession<C, R> implements Session<C, R> {
     private static final String ENDED = "the session has ended with the membership that opened it";
 
     private final Requests<?, ?> requests;
+    private final LocalNode<?, ?> member;
     private final Session<C, R> session;
 
-    MemberSession(Requests<?, ?> requests, Session<C, R> session) {
+    MemberSession(Requests<?, ?> requests, LocalNode<?, ?> member, Session<C, R> session) {
+        this.member = member;
         this.requests = requests;
         this.session = session;
     }
@@ -28,7 +31,7 @@ final class MemberSession<C, R> implements Session<C, R> {
                         error -> !(error instanceof RaftException.OutcomeUnknown),
                         error -> triesInDoubt.decrementAndGet())
                 .onErrorMap(
-                        requests::isEndOfMember,
+                        error -> requests.isEndOf(member, error),
                         stopped -> triesInDoubt.get() > 0
                                 ? new RaftException.OutcomeUnknown(ENDED + "; an earlier try may have been applied")
                                 : RaftException.Rejected.expired(ENDED));

@@ -40,7 +40,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
 
     private final Instance instance;
     private final Machines<C, R> machines;
-    private final Records records;
+    private final InstanceRecords records;
     private final SplittableRandom random;
     private final Sinks.Empty<Void> started = Sinks.empty();
     private final Disposable.Swap running = Disposables.swap();
@@ -59,7 +59,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     Memberships(Instance instance, Machines<C, R> machines) {
         this.instance = instance;
         this.machines = machines;
-        this.records = Records.of(instance);
+        this.records = InstanceRecords.of(instance);
         this.random = new SplittableRandom(instance.threads().seed());
         this.members = new Latest<>(instance.signals());
         this.leaderships = new Latest<>(instance.signals());
@@ -108,7 +108,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         });
     }
 
-    private void run(Supplier<Mono<Premises>> open) {
+    private void run(Supplier<Mono<MemberResources>> open) {
         if (running.isDisposed()) {
             return;
         }

@@ -52,7 +52,8 @@ final class RenewingPart<S extends StateMachine<C, R>, C, R> implements RaftPart
 
     @Override
     public Mono<Session<C, R>> session() {
-        return requests.mono(member -> of(member).session()).map(opened -> new MemberSession<>(requests, opened));
+        return requests.mono(
+                member -> of(member).session().map(opened -> new MemberSession<>(requests, member, opened)));
     }
 
     @Override

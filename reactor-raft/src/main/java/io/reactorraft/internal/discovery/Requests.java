@@ -31,7 +31,7 @@ final class Requests<C, R> {
             LocalNode<C, R> member = serving();
             return member == null
                     ? refusal()
-                    : request.apply(member).onErrorMap(this::isEndOfMember, stopped -> noGroup());
+                    : request.apply(member).onErrorMap(error -> isEndOf(member, error), stopped -> noGroup());
         });
     }
 
@@ -40,7 +40,7 @@ final class Requests<C, R> {
             LocalNode<C, R> member = serving();
             return member == null
                     ? this.<T>refusal()
-                    : request.apply(member).onErrorMap(this::isEndOfMember, stopped -> noGroup());
+                    : request.apply(member).onErrorMap(error -> isEndOf(member, error), stopped -> noGroup());
         });
     }
 
@@ -50,8 +50,11 @@ final class Requests<C, R> {
         return instance.lifecycle().refusal() == null ? memberships.tenure().serving() : null;
     }
 
-    boolean isEndOfMember(Throwable error) {
-        return error instanceof RaftException.Stopped && instance.lifecycle().refusal() == null;
+    /** A member whose state machine has halted says "stopped", too, and the caller is to hear that. */
+    boolean isEndOf(LocalNode<?, ?> member, Throwable error) {
+        return error instanceof RaftException.Stopped
+                && member.hasEnded()
+                && instance.lifecycle().refusal() == null;
     }
 
     private <T> Mono<T> refusal() {

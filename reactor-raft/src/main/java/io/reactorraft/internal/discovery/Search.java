@@ -22,7 +22,7 @@ final class Search {
     static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Instance instance;
-    private final Records records;
+    private final InstanceRecords records;
     private final String id;
     private final BootstrapRule rule;
     private final Supplier<SearchNote> own;
@@ -38,7 +38,7 @@ final class Search {
     record Bootstrap(List<SearchNote> others) implements Decision {}
 
     /** {@code own} is what this instance says of itself at the moment. */
-    Search(Instance instance, Records records, String id, BootstrapRule rule, Supplier<SearchNote> own) {
+    Search(Instance instance, InstanceRecords records, String id, BootstrapRule rule, Supplier<SearchNote> own) {
         this.instance = instance;
         this.records = records;
         this.id = id;

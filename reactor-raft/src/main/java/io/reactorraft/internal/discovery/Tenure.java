@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
  * One membership, from a new id to the removal of its directory:
  *
  * <pre>
- *   find the own address ▶ open {@link Premises} ▶ {@link Search} ▶ run a member, with a {@link GroupWatch} ▶ end the member ▶ close
+ *   find the own address ▶ open {@link MemberResources} ▶ {@link Search} ▶ run a member, with a {@link GroupWatch} ▶ end the member ▶ close
  * </pre>
  *
  * <p><b>Threads.</b> The control queue; {@link #id}, {@link #phase}, {@link #member} and {@link #serving} on any thread.
@@ -48,7 +48,7 @@ final class Tenure<C, R> {
             StartRefusedException.Kind.LEFT_BEHIND);
 
     private final Instance instance;
-    private final Records records;
+    private final InstanceRecords records;
     private final Machines<C, R> machines;
     private final Owner<C, R> owner;
     private final SplittableRandom random;
@@ -56,7 +56,7 @@ final class Tenure<C, R> {
     private final Disposable.Swap answering = Disposables.swap();
     private volatile @Nullable BootstrapRule rule;
     private @Nullable Search search;
-    private volatile @Nullable Premises premises;
+    private volatile @Nullable MemberResources resources;
     private volatile @Nullable LocalNode<C, R> member;
     private volatile boolean isOver;
 
@@ -79,7 +79,12 @@ final class Tenure<C, R> {
         boolean isLeaving();
     }
 
-    Tenure(Instance instance, Records records, Machines<C, R> machines, Owner<C, R> owner, SplittableRandom random) {
+    Tenure(
+            Instance instance,
+            InstanceRecords records,
+            Machines<C, R> machines,
+            Owner<C, R> owner,
+            SplittableRandom random) {
         this.instance = instance;
         this.records = records;
         this.machines = machines;
@@ -89,7 +94,7 @@ final class Tenure<C, R> {
     }
 
     /** Opens directory and port, as soon as the own address is known. {@code settledNanos}: when the settle time is over. */
-    Mono<Premises> open(long settledNanos) {
+    Mono<MemberResources> open(long settledNanos) {
         rule = new BootstrapRule(settledNanos, instance.settings().settle());
         Mono<String> address = Mono.fromSupplier(records.listing()::address);
         Mono<String> lookedUp =
@@ -97,8 +102,8 @@ final class Tenure<C, R> {
         return address.switchIfEmpty(lookedUp.repeatWhenEmpty(rounds ->
                         rounds.concatMap(round -> instance.pause(Search.PAUSE).thenReturn(round))))
                 .flatMap(own -> {
-                    Premises opened = new Premises(instance, id, own);
-                    premises = opened;
+                    MemberResources opened = new MemberResources(instance, id, own);
+                    resources = opened;
                     byte[] bootId = new byte[16];
                     random.nextBytes(bootId);
                     return opened.open(ByteString.copyFrom(bootId)).thenReturn(opened);
@@ -112,7 +117,7 @@ final class Tenure<C, R> {
     }
 
     /** Completes once the membership is over and the next one may begin. Fails if the node cannot go on. */
-    Mono<Void> run(Premises opened) {
+    Mono<Void> run(MemberResources opened) {
         if (instance.settings().isStandalone()) {
             return enter(opened, new Search.Bootstrap(List.of()))
                     .doOnNext(node -> owner.started())
@@ -130,7 +135,7 @@ final class Tenure<C, R> {
                         .flatMap(farewell -> giveUp(node, farewell)));
     }
 
-    private Mono<LocalNode<C, R>> enter(Premises opened, Search.Decision decision) {
+    private Mono<LocalNode<C, R>> enter(MemberResources opened, Search.Decision decision) {
         Mono<Void> prepared;
         List<String> seeds;
         if (decision instanceof Search.Join join) {
@@ -224,7 +229,7 @@ final class Tenure<C, R> {
         return Mono.defer(() -> {
             isOver = true;
             LocalNode<C, R> node = member;
-            Premises opened = premises;
+            MemberResources opened = resources;
             return (node == null ? Mono.<Void>empty() : node.stop())
                     .then(Mono.fromRunnable(answering::dispose))
                     .then(opened == null ? Mono.empty() : opened.close());
@@ -284,7 +289,7 @@ final class Tenure<C, R> {
         if (member != null) {
             return serving() == null ? DiscoveryStatus.Phase.JOINING : DiscoveryStatus.Phase.MEMBER;
         }
-        if (begun == null || premises == null) {
+        if (begun == null || resources == null) {
             return DiscoveryStatus.Phase.UNLISTED;
         }
         // The rank is final only once the list has named the instance, or has failed to.

@@ -13,6 +13,7 @@ import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.ErrorWatch;
+import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
@@ -189,7 +190,7 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
         return parts.reader().read(consistency, index -> index);
     }
 
-    /** For the node that runs this one as one of its memberships, as are the next two. */
+    /** For the node that runs this one as one of its memberships, as are the methods below. */
     public GroupMembers groupMembers() {
         return parts.members();
     }
@@ -200,5 +201,10 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
 
     public RaftPart<?, C, R> ownPart() {
         return own;
+    }
+
+    /** Whether the node stops, or has stopped. */
+    public boolean hasEnded() {
+        return node.lifecycle().state().compareTo(Lifecycle.State.STOPPING) >= 0;
     }
 }

@@ -138,6 +138,8 @@ class RenewingNodeTest {
         pods.await(pods.leader().node.propose("sound"));
         Pod survivor = pods.leader();
         assertThat(pods.outcome(survivor.node.propose("poison"))).isCompletedExceptionally();
+        assertThatThrownBy(() -> pods.await(survivor.node.read(() -> "halted")))
+                .hasCauseInstanceOf(RaftException.Stopped.class);
         all.stream().filter(pod -> !pod.equals(survivor)).forEach(Pod::delete);
 
         pods.until(() -> survivor.groups.size() == 2);

@@ -19,9 +19,9 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Threads.</b> The control queue.
  */
-final class Premises {
+final class MemberResources {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Premises.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberResources.class);
 
     private final Instance instance;
     private final String id;
@@ -32,7 +32,7 @@ final class Premises {
     private volatile @Nullable Path directory;
     private volatile io.reactorraft.proto.@Nullable Member self;
 
-    Premises(Instance instance, String id, String address) {
+    MemberResources(Instance instance, String id, String address) {
         this.instance = instance;
         this.id = id;
         this.address = address;
@@ -92,9 +92,9 @@ final class Premises {
                         instance.logPrefix(id),
                         directory,
                         error.toString()));
-        return instance.within(1, Mono.defer(services.transport()::close))
-                .then(instance.within(1, Mono.defer(services.snapshots()::close)))
-                .then(instance.within(1, Mono.defer(services.log()::close)))
-                .then(instance.within(1, removed));
+        return instance.briefly(Mono.defer(services.transport()::close))
+                .then(instance.briefly(Mono.defer(services.snapshots()::close)))
+                .then(instance.briefly(Mono.defer(services.log()::close)))
+                .then(instance.briefly(removed));
     }
 }

@@ -1,11 +1,11 @@
 package io.reactorraft.internal.discovery;
 
 /** What an instance knows across its memberships. Each component says on which threads it may be used. */
-record Records(Listing listing, Waivers waivers, Readiness readiness, KeptMachines machines, Reports reports) {
+record InstanceRecords(Listing listing, Waivers waivers, Readiness readiness, KeptMachines machines, Reports reports) {
 
-    static Records of(Instance instance) {
+    static InstanceRecords of(Instance instance) {
         Listing listing = new Listing(instance);
-        return new Records(
+        return new InstanceRecords(
                 listing,
                 new Waivers(instance, listing),
                 new Readiness(instance, listing),
