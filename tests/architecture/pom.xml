@@ -34,6 +34,11 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
       <artifactId>raft-server</artifactId>
       <scope>test</scope>
     </dependency>

@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
     </dependency>
     <dependency>

@@ -23,6 +23,7 @@ final class Layers {
 
     /** The packages of the runtime, the lowest first. Each may use those before it. */
     static final List<String> OF_THE_RUNTIME = List.of(
+            "standalone",
             "threads",
             "loop",
             "context",
@@ -38,7 +39,8 @@ final class Layers {
             "peers",
             "members",
             "bootstrap",
-            "node");
+            "node",
+            "discovery");
 
     /** The builder makes nodes. BlockHound finds the other class by its released name. */
     private static final DescribedPredicate<JavaClass> DOORS =

@@ -16,12 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A ZooKeeper server, or a client with Curator. */
 public final class CuratorLocks implements Contender.Locks {
-    private @Nullable Server server;
     private @Nullable CuratorFramework client;
 
     public CuratorLocks(Place place) throws Exception {
         if (place.isMember()) {
-            server = new Server(place);
+            serve(place);
         } else {
             client = CuratorFrameworkFactory.newClient(
                     Place.forAll(member -> place.address(member, 0)), new ExponentialBackoffRetry(1000, 3));
@@ -31,37 +30,26 @@ public final class CuratorLocks implements Contender.Locks {
     }
 
     @Override
-    public boolean leads() {
-        return server != null && server.leads();
-    }
-
-    @Override
     public Mutex mutex(String name) {
         InterProcessMutex mutex = new InterProcessMutex(Objects.requireNonNull(client), "/locks/" + name);
         return new Mutex(mutex::acquire, mutex::release);
     }
 
-    private static final class Server extends QuorumPeerMain {
-        Server(Place place) throws Exception {
-            System.setProperty("zookeeper.admin.enableServer", "false");
-            Files.writeString(place.data().resolve("myid"), Integer.toString(place.index() + 1));
-            Properties settings = new Properties();
-            settings.setProperty("dataDir", place.data().toString());
-            settings.setProperty("tickTime", "2000"); // these three as in the sample configuration
-            settings.setProperty("initLimit", "10");
-            settings.setProperty("syncLimit", "5");
-            for (int member = 0; member < Place.MEMBERS; member++) {
-                settings.setProperty(
-                        "server." + (member + 1),
-                        place.address(member, 1) + ":" + place.port(member, 2) + ";" + place.address(member, 0));
-            }
-            QuorumPeerConfig config = new QuorumPeerConfig();
-            config.parseProperties(settings);
-            Daemons.start("zookeeper", () -> runFromConfig(config));
+    private static void serve(Place place) throws Exception {
+        System.setProperty("zookeeper.admin.enableServer", "false");
+        Files.writeString(place.data().resolve("myid"), Integer.toString(place.index() + 1));
+        Properties settings = new Properties();
+        settings.setProperty("dataDir", place.data().toString());
+        settings.setProperty("tickTime", "2000"); // these three as in the sample configuration
+        settings.setProperty("initLimit", "10");
+        settings.setProperty("syncLimit", "5");
+        for (int member = 0; member < Place.MEMBERS; member++) {
+            settings.setProperty(
+                    "server." + (member + 1),
+                    place.address(member, 1) + ":" + place.port(member, 2) + ";" + place.address(member, 0));
         }
-
-        boolean leads() {
-            return quorumPeer != null && quorumPeer.getServerState().equals("leading");
-        }
+        QuorumPeerConfig config = new QuorumPeerConfig();
+        config.parseProperties(settings);
+        Daemons.start("zookeeper", () -> new QuorumPeerMain().runFromConfig(config));
     }
 }

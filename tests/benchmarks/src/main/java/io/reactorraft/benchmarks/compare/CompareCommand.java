@@ -100,6 +100,12 @@ public final class CompareCommand implements Callable<Integer> {
     private Path peers = Path.of("tests/benchmarks/peers/target/peers.jar");
 
     @Option(
+            names = "--server-jar",
+            paramLabel = "JAR",
+            description = "For the subject clients (default: ${DEFAULT-VALUE}).")
+    private Path serverJar = Path.of("server/raft-server/target/raft-server.jar");
+
+    @Option(
             names = "--dir",
             paramLabel = "DIR",
             description = "Holds the data, and so decides which disk is measured (default: ${DEFAULT-VALUE}).")
@@ -133,6 +139,9 @@ public final class CompareCommand implements Callable<Integer> {
         require(
                 svg == null || Files.isDirectory(svg.toAbsolutePath().resolveSibling(".")),
                 "--svg " + svg + " is in no folder");
+        require(
+                subject != Subject.CLIENTS || Files.isRegularFile(serverJar),
+                "--server-jar " + serverJar + " is not there: build it");
         List<Load> loads = loads();
         List<Entrant> entrants = entrants();
         if (Arrays.stream(delays).anyMatch(delay -> delay > 0)) {
@@ -241,6 +250,7 @@ public final class CompareCommand implements Callable<Integer> {
 
     private RunningSystem start(Entrant entrant, List<String> java, RunScope scope) {
         java.addAll(flags);
+        java.add("-D" + RaftClientKeys.SERVER_JAR + "=" + serverJar);
         java.addAll(List.of("-cp", entrant.classPath(peers)));
         return new RunningSystem(entrant, java, dir, scope);
     }

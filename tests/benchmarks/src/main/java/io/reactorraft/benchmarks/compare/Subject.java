@@ -20,6 +20,11 @@ enum Subject {
             Entrant.peer("curator", "CuratorLocks", 2),
             Entrant.ours("reactor-raft-unsynced", RaftLocks.Unsynced.class),
             Entrant.peer("hazelcast", "HazelcastLocks", 0)),
+    /** Keys that one client writes and reads at three servers. */
+    CLIENTS(
+            "write-1,write-64,read-64",
+            new Entrant("reactor-raft", RaftClientKeys.class.getName(), 1, null),
+            Entrant.peer("etcd", "EtcdKeys", 1)),
     /** The first locks of new JVMs without flags. Each turn starts new processes. */
     COLD("paced-1", Entrant.ours("reactor-raft", RaftLocks.class), Entrant.peer("curator", "CuratorLocks", 1));
 

@@ -10,8 +10,10 @@ import java.util.concurrent.locks.Lock;
  */
 public interface Contender {
 
-    /** Whether this process leads its group. A client never does. */
-    boolean leads() throws Exception;
+    /** Whether this process leads its group. It is asked only of a system without clients. */
+    default boolean leads() throws Exception {
+        return false;
+    }
 
     /** A system that replicates commands. */
     interface Writes extends Contender {

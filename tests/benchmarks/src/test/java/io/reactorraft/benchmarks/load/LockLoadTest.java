@@ -35,17 +35,7 @@ class LockLoadTest {
     }
 
     private LockLoad load(String kind) throws IOException {
-        Contender.Locks local = new Contender.Locks() {
-            @Override
-            public Mutex mutex(String name) {
-                return Mutex.of(new ReentrantLock());
-            }
-
-            @Override
-            public boolean leads() {
-                return false;
-            }
-        };
+        Contender.Locks local = name -> Contender.Mutex.of(new ReentrantLock());
         return new LockLoad(local, new Place(0, List.of(), folder), kind);
     }
 }

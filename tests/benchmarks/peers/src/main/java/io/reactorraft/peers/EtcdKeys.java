@@ -1,0 +1,81 @@
+package io.reactorraft.peers;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.maintenance.StatusResponse;
+import io.reactorraft.benchmarks.load.Contender;
+import io.reactorraft.benchmarks.load.Pause;
+import io.reactorraft.benchmarks.load.Place;
+import io.reactorraft.benchmarks.load.ServerProgram;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code etcd} on the PATH, or a client with jetcd that is connected to the leader alone. */
+public final class EtcdKeys implements Contender.Writes, Contender.Reads {
+    private @Nullable KV keys;
+    private int next;
+
+    public EtcdKeys(Place place) throws IOException, InterruptedException {
+        if (place.isMember()) {
+            ServerProgram.start(serve(place));
+        } else {
+            keys = Client.builder().endpoints(leader(place)).build().getKVClient();
+        }
+    }
+
+    private static List<String> serve(Place place) {
+        String clients = url(place, place.index(), 0);
+        String peers = url(place, place.index(), 1);
+        List<String> command =
+                new ArrayList<>(List.of("etcd", "--name", Place.id(place.index()), "--log-level", "warn"));
+        command.addAll(List.of("--data-dir", place.data().resolve("data").toString()));
+        command.addAll(List.of("--listen-client-urls", clients, "--advertise-client-urls", clients));
+        command.addAll(List.of("--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers));
+        command.addAll(
+                List.of("--initial-cluster", Place.forAll(member -> Place.id(member) + "=" + url(place, member, 1))));
+        return command;
+    }
+
+    private static String url(Place place, int member, int which) {
+        return "http://" + place.address(member, which);
+    }
+
+    private static String leader(Place place) throws InterruptedException {
+        for (int member = 0; ; member = (member + 1) % Place.MEMBERS) {
+            String url = url(place, member, 0);
+            try (Client client = Client.builder().endpoints(url).build()) {
+                StatusResponse status =
+                        client.getMaintenanceClient().statusMember(url).get(3, TimeUnit.SECONDS);
+                if (status.getLeader() == status.getHeader().getMemberId()) {
+                    return url;
+                }
+            } catch (ExecutionException | TimeoutException notYet) {
+                Pause.REAL.pass(Duration.ofMillis(100));
+            }
+        }
+    }
+
+    @Override
+    public CompletionStage<?> write(byte[] command) {
+        return Objects.requireNonNull(keys).put(key(), ByteSequence.from(command));
+    }
+
+    @Override
+    public CompletionStage<?> read() {
+        return Objects.requireNonNull(keys).get(key());
+    }
+
+    private ByteSequence key() {
+        return ByteSequence.from("bench/" + Math.floorMod(next++, ServerProgram.KEYS), StandardCharsets.UTF_8);
+    }
+}
