@@ -1,5 +1,6 @@
 package io.reactorraft.client;
 
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -47,6 +48,7 @@ final class Connection {
     private final ServerAddress address;
     private final InetSocketAddress target;
     private final Supplier<@Nullable String> token;
+    private final Supplier<@Nullable Throwable> wireError;
     private final Map<String, Metadata> metadata = new ConcurrentHashMap<>(); // by route
     private final AtomicInteger requests = new AtomicInteger();
     private volatile boolean closed;
@@ -55,12 +57,18 @@ final class Connection {
     /** What a request of one route carries beside its data. */
     private record Metadata(@Nullable String token, ByteString bytes) {}
 
-    /** @param token is asked for each request, so a renewed token needs no new connection */
-    Connection(RSocket socket, ServerAddress address, InetSocketAddress target, Supplier<@Nullable String> token) {
+    /**
+     * Takes the socket over.
+     *
+     * @param token is asked for each request, so a renewed token needs no new connection
+     * @param wireError why the connection broke, if that is known
+     */
+    Connection(RSocket socket, ServerAddress address, InetSocketAddress target, Supplier<@Nullable String> token, Supplier<@Nullable Throwable> wireError) {
         this.socket = socket;
         this.address = address;
         this.target = target;
         this.token = token;
+        this.wireError = wireError;
     }
 
     ServerAddress address() {
@@ -78,7 +86,7 @@ final class Connection {
                     return socket.requestResponse(payload(route, data));
                 })
                 .map(Connection::data)
-                .onErrorMap(Connection::failure)
+                .onErrorMap(this::explained)
                 .switchIfEmpty(Mono.error(() -> Failure.garbled("it is empty")))
                 .contextWrite(QUIET);
     }
@@ -90,7 +98,7 @@ final class Connection {
     Flux<byte[]> stream(String route, byte[] data) {
         return Flux.defer(() -> socket.requestStream(payload(route, data)))
                 .map(Connection::data)
-                .onErrorMap(Connection::failure)
+                .onErrorMap(this::explained)
                 .contextWrite(QUIET);
     }
 
@@ -164,6 +172,12 @@ final class Connection {
         }
     }
 
+    private Failure explained(Throwable error) {
+        Throwable broken = wireError.get();
+        boolean isAnswer = error instanceof RejectedException || error instanceof ApplicationErrorException;
+        return failure(broken == null || isAnswer ? error : broken);
+    }
+
     /** Puts an error of RSocket or of the network into words. */
     static Failure failure(Throwable error) {
         if (error instanceof RejectedException || error instanceof ApplicationErrorException) {
@@ -174,8 +188,10 @@ final class Connection {
             if (each instanceof Failure failure) {
                 return failure;
             }
-            if (each instanceof SSLException
-                    && !String.valueOf(each.getMessage()).contains("timed out")) {
+            if (each instanceof SslHandshakeTimeoutException) {
+                return Failure.unreachable("the TLS handshake was not answered");
+            }
+            if (each instanceof SSLException) {
                 return Failure.tls(TlsFailure.reason(each));
             }
             last = each;

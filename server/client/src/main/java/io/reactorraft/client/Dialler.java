@@ -1,5 +1,6 @@
 package io.reactorraft.client;
 
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
@@ -33,6 +34,9 @@ final class Dialler implements Network {
     private static final int KEEPALIVES_IN_A_SILENCE = 3;
     private static final int MAX_THREADS = 4;
 
+    /** Less than {@link Search#GREETING_TIMEOUT}, so that the error names the handshake. */
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(8);
+
     /** Shared by all clients of the process. Not those of the application, whose load would delay heartbeats. */
     private static final LoopResources THREADS = LoopResources.create(
             "raft-client", Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()), true);
@@ -54,11 +58,19 @@ final class Dialler implements Network {
 
     @Override
     public Flux<InetSocketAddress> resolve(ServerAddress address) {
-        return Mono.fromCallable(() -> InetAddress.getAllByName(address.host()))
+        return Mono.fromCallable(() -> {
+                    loadNetty();
+                    return InetAddress.getAllByName(address.host());
+                })
                 .subscribeOn(Schedulers.boundedElastic())
                 .onErrorMap(error -> Failure.unreachable("the host cannot be looked up: " + error.getMessage()))
                 .flatMapMany(Flux::fromArray)
                 .map(each -> new InetSocketAddress(each, address.port()));
+    }
+
+    /** The first use of Reactor Netty unpacks native libraries, which must not happen on the loop. */
+    private void loadNetty() {
+        var unused = THREADS.onChannelClass(SocketChannel.class, eventLoop);
     }
 
     @Override
@@ -68,14 +80,15 @@ final class Dialler implements Network {
                 .metadataMimeType(WellKnownMimeType.MESSAGE_RSOCKET_COMPOSITE_METADATA.getString())
                 .maxInboundPayloadSize(MAX_ANSWER_BYTES)
                 .keepAlive(silence.dividedBy(KEEPALIVES_IN_A_SILENCE), silence);
+        WireErrors errors = new WireErrors();
         return secrets.read()
-                .then(connector.connect(() -> open(address, target)))
-                .map(socket -> new Connection(socket, address, target, secrets::token))
+                .then(connector.connect(() -> open(address, target, errors)))
+                .map(socket -> new Connection(socket, address, target, secrets::token, errors::first))
                 .onErrorMap(Connection::failure)
                 .contextWrite(Connection.QUIET);
     }
 
-    private Mono<DuplexConnection> open(ServerAddress address, InetSocketAddress target) {
+    private Mono<DuplexConnection> open(ServerAddress address, InetSocketAddress target, WireErrors errors) {
         TcpClient plain = TcpClient.newConnection()
                 .runOn(preferNative -> eventLoop, false)
                 .resolver(NoopAddressResolverGroup.INSTANCE)
@@ -85,13 +98,14 @@ final class Dialler implements Network {
         return plain.connect()
                 .flatMap(open -> (tls == null ? Mono.<Void>empty() : secure(open, tls, address))
                         .then(Mono.<DuplexConnection>fromSupplier(() -> new TcpDuplexConnection(
-                                open.addHandlerLast(new FirstBytes()).addHandlerLast(new RSocketLengthCodec()))))
-                        .doOnError(error -> open.dispose()));
+                                open.addHandlerLast(errors).addHandlerLast(new RSocketLengthCodec()))))
+                        .doOnError(error -> open.dispose()).doOnCancel(open::dispose));
     }
 
     /** Nothing is sent, and so no token, before the server's certificate is known to name the host. */
     private static Mono<Void> secure(reactor.netty.Connection open, SslContext tls, ServerAddress address) {
         SslHandler handler = tls.newHandler(open.channel().alloc(), address.host(), address.port());
+        handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT.toMillis());
         return Mono.create(done -> {
             handler.handshakeFuture().addListener(handshake -> {
                 Throwable failure = handshake.isSuccess() ? wrongName(handler.engine(), address) : handshake.cause();

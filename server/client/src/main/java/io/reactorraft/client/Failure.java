@@ -19,6 +19,7 @@ final class Failure extends RuntimeException {
     private static final String MISCONFIGURED = "misconfigured";
     private static final String TLS = "tls";
     private static final String UNAUTHENTICATED = "unauthenticated";
+    private static final String FORBIDDEN = "forbidden";
     private static final String OVERLOADED = "overloaded";
     private static final String DISK_FULL = "disk-full";
 
@@ -29,7 +30,7 @@ final class Failure extends RuntimeException {
     /** The servers and the client renew a token at different moments. */
     private static final Set<String> PASSING = Set.of(OVERLOADED, DISK_FULL, UNAUTHENTICATED);
 
-    private static final Set<String> OF_THE_SETTINGS = Set.of(MISCONFIGURED, TLS, UNAUTHENTICATED, "forbidden");
+    private static final Set<String> OF_THE_SETTINGS = Set.of(MISCONFIGURED, TLS, UNAUTHENTICATED, FORBIDDEN);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -128,6 +129,7 @@ final class Failure extends RuntimeException {
         return switch (type) {
             case OVERLOADED -> new RaftException.Overloaded(detail(), retryAfter);
             case DISK_FULL -> RaftException.Overloaded.diskFull(detail(), retryAfter);
+            case FORBIDDEN -> new RaftException.Rejected("the client's token or certificate lacks a right: " + detail());
             case "compacted", "revision-ahead" -> new RevisionUnavailableException(detail());
             default ->
                 isTransient() ? new RaftException.NotLeader(detail(), null) : new RaftException.Rejected(detail());

@@ -44,10 +44,19 @@ final class Namespace {
                 named.getAcquireBuilder().setName(prefix + command.getAcquire().getName());
             case RELEASE ->
                 named.getReleaseBuilder().setName(prefix + command.getRelease().getName());
+            case FREE -> named.getFreeBuilder().setName(prefix + command.getFree().getName());
+            case JOB ->
+                named.getJobBuilder()
+                        .setId(unlessEmpty(command.getJob().getId()))
+                        .setInstance(unlessEmpty(command.getJob().getInstance()));
             case BEAT, END -> {}
             default -> throw new AssertionError("a client does not send " + command.getChangeCase());
         }
         return named.build();
+    }
+
+    private String unlessEmpty(String name) {
+        return name.isEmpty() ? name : prefix + name;
     }
 
     Query qualify(Query query) {
@@ -56,6 +65,9 @@ final class Namespace {
             case HOLDER ->
                 named.getHolderBuilder().setName(prefix + query.getHolder().getName());
             case INSTANCES -> named.getInstancesBuilder().setClients(true).setPrefix(prefix);
+            case JOB -> named.setJob(prefix + query.getJob());
+            case SURPLUS -> named.setSurplus(prefix + query.getSurplus());
+            case LIST -> named.getListBuilder().setPrefix(prefix); // the server strips it from the list
             case SESSION, SUBJECT_NOT_SET -> {}
             default -> throw new AssertionError("a client does not ask for " + query.getSubjectCase());
         }

@@ -80,8 +80,8 @@ final class RemoteBackend implements Backend {
                 .setSecret(secret)
                 .build()
                 .toByteArray();
-        return calls.atOnce(
-                Call.Effect.REPEATABLE,
+        Call.Effect effect = command.getJob().hasRunNow() ? Call.Effect.UNREPEATABLE : Call.Effect.REPEATABLE;
+        return calls.atOnce(effect,
                 (connection, call) -> upgraded(connection)
                         .then(call.sending(connection.request("coordination.propose", proposal)))
                         .map(bytes -> parse(Result.parser(), bytes)));

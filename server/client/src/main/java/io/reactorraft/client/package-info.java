@@ -8,7 +8,7 @@
  *   keys                   Keys, KeyValue, Change, Written, RevisionUnavailableException; RemoteKeys, Watch, Writes, Writer
  *   tries and their end    Calls, Call, Admission
  *   which server           ClusterLeadership, ClientStatus; Connections, Search, KnownServers, ClusterView
- *   one connection         Network, Dialler, FirstBytes, Connection, Failure, Document, ServerAddress
+ *   one connection         Network, Dialler, WireErrors, Connection, Failure, Document, ServerAddress
  *   TLS and tokens         Secrets, ClientTls, ClientToken, Entropy
  * </pre>
  *

@@ -25,6 +25,9 @@ interface Group {
     /** Has the node do this before it stops. */
     void beforeStop(Supplier<Mono<Void>> work);
 
+    /** As {@link io.reactorraft.SelfManagedGroup#onMembershipEnd}. A node with fixed members has one membership. */
+    default void onMembershipEnd(Supplier<Mono<Void>> cancelWork) {}
+
     /** Errors: as {@link io.reactorraft.RaftNode#propose}. */
     Mono<Result> propose(Command command);
 

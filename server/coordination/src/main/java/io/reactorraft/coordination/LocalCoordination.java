@@ -60,6 +60,7 @@ final class LocalCoordination implements Coordination {
         backend.ready().subscribe(nothing -> {}, impossible -> {}, owner::start);
         backend.ended().subscribe(nothing -> {}, impossible -> {}, owner::end);
         backend.beforeStop(owner::leave);
+        backend.onMembershipEnd(owner::leaveMembership);
         return this;
     }
 

@@ -1,5 +1,7 @@
 package io.reactorraft.coordination;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.backend.Backend;
@@ -37,18 +39,22 @@ final class Owner implements SessionKeeper.Listener {
 
     private final Backend backend;
     private final Workers workers;
+    private final Duration sessionTime;
     private final int maxClaims;
     private final SessionKeeper keeper;
     private final CommandQueue commands;
     private final Map<Long, Claim> claims = new LinkedHashMap<>(); // in the order in which they ask
+    private final Set<Claim> lostWork = new HashSet<>(); // lost, and not yet released by their callers
     private final Disposable.Swap news = Disposables.swap();
     private long numbers;
     private boolean started;
+    private boolean isRefused; // since the last session
     private volatile boolean ending;
 
     Owner(Backend backend, Workers workers, Duration sessionTime, int maxClaims) {
         this.backend = backend;
         this.workers = workers;
+        this.sessionTime = sessionTime;
         this.maxClaims = maxClaims;
         this.keeper = new SessionKeeper(backend, workers, sessionTime, this);
         this.commands = new CommandQueue(backend, workers.owner());
@@ -78,6 +84,25 @@ final class Owner implements SessionKeeper.Listener {
                     all.forEach(this::giveUp);
                     return Mono.when(all.stream().map(Claim::returned).toList())
                             .then(Mono.defer(() -> keeper.leave(stopped())));
+                })
+                .subscribeOn(workers.owner());
+    }
+
+    /**
+     * The node has left its group, and goes on: gives the session up, and cancels all work. Claims that wait are asked for again in the next
+     * group. On any thread.
+     *
+     * @return completes when all work has ended, also that of a session that was lost before. Nobody can cancel the work of a thread, so a
+     *     thread gets the time of a session, as when its process is cut off
+     */
+    Mono<Void> leaveMembership() {
+        return Mono.defer(() -> {
+                    keeper.leaveMembership();
+                    return Mono.when(lostWork.stream()
+                            .map(claim -> claim.thread() == null
+                                    ? claim.returned()
+                                    : claim.returned().timeout(sessionTime, Mono.empty(), workers.owner()))
+                            .toList());
                 })
                 .subscribeOn(workers.owner());
     }
@@ -256,6 +281,7 @@ final class Owner implements SessionKeeper.Listener {
     }
 
     private void end(Claim claim) {
+        lostWork.remove(claim);
         claim.end(); // first, since the end of the session may wait for this claim and makes its release needless
         if (claim.session() == 0 || claims.get(claim.number()) != claim) {
             forget(claim);
@@ -287,6 +313,7 @@ final class Owner implements SessionKeeper.Listener {
     /** Counts all anew. A number that was given up before the group heard of it would be a gap for as long as the session lasts. */
     @Override
     public void opened(long session) {
+        isRefused = false;
         news.update(backend.news(session)
                 .retryWhen(workers.retry())
                 .subscribe(next -> workers.owner().schedule(() -> hear(session, next))));
@@ -307,6 +334,10 @@ final class Owner implements SessionKeeper.Listener {
 
     @Override
     public void notOpened(Throwable why) {
+        if (why instanceof RaftException.Rejected && !isRefused) {
+            isRefused = true;
+            LOG.warn("{} gets no session, and keeps trying: {}", backend.id(), why.getMessage());
+        }
         List.copyOf(claims.values()).forEach(claim -> hinder(claim, why));
     }
 
@@ -319,6 +350,9 @@ final class Owner implements SessionKeeper.Listener {
             if (claim.state() == Claim.State.ASKED) {
                 claim.askIn(0); // the next session asks again
             } else {
+                if (claim.state() == Claim.State.HELD) {
+                    lostWork.add(claim);
+                }
                 claim.lose(why);
                 forget(claim);
                 working.add(claim.returned());

@@ -50,6 +50,11 @@ final class PartGroup implements Group {
     }
 
     @Override
+    public void onMembershipEnd(Supplier<Mono<Void>> cancelWork) {
+        node.selfManaged().ifPresent(group -> group.onMembershipEnd(cancelWork));
+    }
+
+    @Override
     public Mono<Result> propose(Command command) {
         return gate.propose(command);
     }

@@ -77,6 +77,11 @@ final class ReplicaBackend implements Backend, MapStore {
     }
 
     @Override
+    public void onMembershipEnd(Supplier<Mono<Void>> cancelWork) {
+        group.onMembershipEnd(cancelWork);
+    }
+
+    @Override
     public Mono<Result> propose(Command command) {
         return group.propose(command);
     }

@@ -48,10 +48,11 @@ final class SessionKeeper {
     private volatile long trustedUntil;
     private final Sinks.Empty<Void> left = Sinks.empty();
     private int unsettled; // sessions that are being opened or ended
+    private int membership; // counts those that have ended
     private boolean leaves;
 
-    /** A new session, and when it was asked for. */
-    private record Opened(long id, long sent) {}
+    /** A new session, and when and in which membership it was asked for. */
+    private record Opened(long id, long sent, int membership) {}
 
     /** Is told on the owner's thread. */
     interface Listener {
@@ -107,8 +108,9 @@ final class SessionKeeper {
 
     private Mono<Opened> openNext() {
         long sent = workers.nanoTime().getAsLong();
+        int askedIn = membership;
         return backend.propose(Commands.open(backend.id(), TimeUnit.NANOSECONDS.toMillis(sessionNanos)))
-                .map(result -> new Opened(result.getNumber(), sent));
+                .map(result -> new Opened(result.getNumber(), sent, askedIn));
     }
 
     /** The group says that the session has ended. Opens the next one. */
@@ -119,6 +121,12 @@ final class SessionKeeper {
     /** The session must not be trusted any longer. Opens the next one. */
     void distrust(long id) {
         lose(id, outOfTouch());
+    }
+
+    /** The next group may know nothing of this session, nor of a session that is being opened. Opens the next one there. */
+    void leaveMembership() {
+        membership++;
+        lose(session, new RaftException.OutcomeUnknown("this instance is no longer a member of its group"));
     }
 
     private void lose(long id, RaftException why) {
@@ -171,8 +179,9 @@ final class SessionKeeper {
     }
 
     private void opened(Opened next) {
-        if (leaves) {
+        if (leaves || next.membership != membership) {
             endSession(next.id);
+            open();
             return;
         }
         session = next.id;

@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
  */
 public interface Backend {
 
-    /** The id of this instance. */
+    /** The id of this instance. A node with discovery has another id in each membership. */
     String id();
 
     /** Completes once the group can be asked for the first time. Never fails. */
@@ -27,6 +27,9 @@ public interface Backend {
 
     /** Has this done before an orderly stop, while commands still reach the group. */
     void beforeStop(Supplier<Mono<Void>> work);
+
+    /** As {@link io.reactorraft.SelfManagedGroup#onMembershipEnd}. A client is no member. */
+    default void onMembershipEnd(Supplier<Mono<Void>> cancelWork) {}
 
     /** The command may be applied more than once. Errors: as {@link io.reactorraft.RaftNode#propose}. */
     Mono<Result> propose(Command command);
