@@ -10,15 +10,15 @@ import java.util.concurrent.locks.Lock;
 /** Our blocking lock as one of Hazelcast's. */
 final class HazelcastLock implements FencedLock {
     private final String name;
-    private final SuiteGroup group;
+    private final Coordination coordination;
     private final Lock lock;
     private final AtomicInteger holds = new AtomicInteger();
     private final ThreadLocal<Integer> mine = ThreadLocal.withInitial(() -> 0);
 
-    HazelcastLock(String name, SuiteGroup group) {
+    HazelcastLock(String name, Coordination coordination) {
         this.name = name;
-        this.group = group;
-        this.lock = group.coordination().lock(name).blocking();
+        this.coordination = coordination;
+        this.lock = coordination.lock(name).blocking();
     }
 
     private boolean count(boolean taken) {
@@ -30,7 +30,7 @@ final class HazelcastLock implements FencedLock {
     }
 
     private long fence(boolean taken) {
-        return taken ? group.fence(name) : INVALID_FENCE;
+        return taken ? coordination.lock(name).fence() : INVALID_FENCE;
     }
 
     @Override
@@ -88,12 +88,12 @@ final class HazelcastLock implements FencedLock {
         if (!isLockedByCurrentThread()) {
             throw new IllegalMonitorStateException();
         }
-        return group.fence(name);
+        return coordination.lock(name).fence();
     }
 
     @Override
     public boolean isLocked() {
-        return group.fence(name) != 0;
+        return coordination.lock(name).holder().blockOptional(Form.PATIENCE).isPresent();
     }
 
     @Override

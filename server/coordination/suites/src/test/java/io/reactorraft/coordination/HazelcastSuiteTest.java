@@ -2,34 +2,55 @@ package io.reactorraft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.parallel.Isolated;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.cp.internal.datastructures.lock.AbstractFencedLockBasicTest;
 import org.junit.Before;
 import org.junit.Ignore;
-import org.junit.jupiter.api.Test;
 import org.junit.runner.JUnitCore;
 import org.junit.runner.Result;
 
 /** Hazelcast's tests of its {@code FencedLock}, which are of JUnit 4. */
+@Isolated
 class HazelcastSuiteTest {
 
-    @Test
-    void passesTheTestsOfFencedLock() {
-        Result result = JUnitCore.runClasses(Suite.class);
+    @ParameterizedTest
+    @ValueSource(classes = {Embedded.class, ThroughTheClient.class})
+    void passesTheTestsOfFencedLock(Class<?> suite) {
+        Result result = JUnitCore.runClasses(suite);
 
         assertThat(result.getFailures()).isEmpty();
         assertThat(result.getRunCount()).isEqualTo(20);
     }
 
+    /** With members of a group. */
+    public static final class Embedded extends Suite {
+        @Override
+        Form form() {
+            return Members.shared();
+        }
+    }
+
+    /** With a client of servers. */
+    public static final class ThroughTheClient extends Suite {
+        @Override
+        Form form() {
+            return Clients.shared();
+        }
+    }
+
     /** Left out are those that look into the sessions and the registry of Hazelcast. */
-    public static final class Suite extends AbstractFencedLockBasicTest {
-        private static final SuiteGroup GROUP = SuiteGroup.start();
+    public abstract static class Suite extends AbstractFencedLockBasicTest {
         private static int locks;
+
+        abstract Form form();
 
         @Override
         @Before
         public void setup() {
-            lock = new HazelcastLock("hazelcast " + locks++, GROUP);
+            lock = new HazelcastLock("hazelcast " + locks++, form().one());
         }
 
         @Override

@@ -10,15 +10,16 @@ import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 
 /** Curator's tests of its mutex. Left out are those that look into ZooKeeper. */
-class CuratorSuiteTest extends TestInterProcessMutexBase {
-    private static final SuiteGroup GROUP = SuiteGroup.start();
+abstract class CuratorSuite extends TestInterProcessMutexBase {
     private static final AtomicInteger TESTS = new AtomicInteger();
 
     private final String name = "curator " + TESTS.getAndIncrement();
 
+    abstract Form form();
+
     @Override
     protected InterProcessLock makeLock(CuratorFramework client) {
-        Lock lock = GROUP.coordination().lock(name).blocking();
+        Lock lock = form().one().lock(name).blocking();
         AtomicInteger holds = new AtomicInteger();
         return new InterProcessLock() {
             @Override
