@@ -1,11 +1,11 @@
 package io.reactorraft.client;
 
-import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.reactorraft.rsocket.TlsFailure;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
@@ -63,7 +63,12 @@ final class Connection {
      * @param token is asked for each request, so a renewed token needs no new connection
      * @param wireError why the connection broke, if that is known
      */
-    Connection(RSocket socket, ServerAddress address, InetSocketAddress target, Supplier<@Nullable String> token, Supplier<@Nullable Throwable> wireError) {
+    Connection(
+            RSocket socket,
+            ServerAddress address,
+            InetSocketAddress target,
+            Supplier<@Nullable String> token,
+            Supplier<@Nullable Throwable> wireError) {
         this.socket = socket;
         this.address = address;
         this.target = target;

@@ -1,8 +1,8 @@
 package io.reactorraft.client;
 
-import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.resolver.NoopAddressResolverGroup;
@@ -80,7 +80,7 @@ final class Dialler implements Network {
                 .metadataMimeType(WellKnownMimeType.MESSAGE_RSOCKET_COMPOSITE_METADATA.getString())
                 .maxInboundPayloadSize(MAX_ANSWER_BYTES)
                 .keepAlive(silence.dividedBy(KEEPALIVES_IN_A_SILENCE), silence);
-        WireErrors errors = new WireErrors();
+        WireErrors errors = new WireErrors(secrets.usesTls());
         return secrets.read()
                 .then(connector.connect(() -> open(address, target, errors)))
                 .map(socket -> new Connection(socket, address, target, secrets::token, errors::first))
@@ -96,10 +96,11 @@ final class Dialler implements Network {
                 .remoteAddress(() -> target);
         SslContext tls = secrets.tls();
         return plain.connect()
+                .doOnNext(open -> open.addHandlerLast(errors).addHandlerLast(new RSocketLengthCodec()))
                 .flatMap(open -> (tls == null ? Mono.<Void>empty() : secure(open, tls, address))
-                        .then(Mono.<DuplexConnection>fromSupplier(() -> new TcpDuplexConnection(
-                                open.addHandlerLast(errors).addHandlerLast(new RSocketLengthCodec()))))
-                        .doOnError(error -> open.dispose()).doOnCancel(open::dispose));
+                        .then(Mono.<DuplexConnection>fromSupplier(() -> new TcpDuplexConnection(open)))
+                        .doOnError(error -> open.dispose())
+                        .doOnCancel(open::dispose));
     }
 
     /** Nothing is sent, and so no token, before the server's certificate is known to name the host. */

@@ -129,7 +129,8 @@ final class Failure extends RuntimeException {
         return switch (type) {
             case OVERLOADED -> new RaftException.Overloaded(detail(), retryAfter);
             case DISK_FULL -> RaftException.Overloaded.diskFull(detail(), retryAfter);
-            case FORBIDDEN -> new RaftException.Rejected("the client's token or certificate lacks a right: " + detail());
+            case FORBIDDEN ->
+                new RaftException.Rejected("the client's token or certificate lacks a right: " + detail());
             case "compacted", "revision-ahead" -> new RevisionUnavailableException(detail());
             default ->
                 isTransient() ? new RaftException.NotLeader(detail(), null) : new RaftException.Rejected(detail());

@@ -44,7 +44,8 @@ final class Namespace {
                 named.getAcquireBuilder().setName(prefix + command.getAcquire().getName());
             case RELEASE ->
                 named.getReleaseBuilder().setName(prefix + command.getRelease().getName());
-            case FREE -> named.getFreeBuilder().setName(prefix + command.getFree().getName());
+            case FREE ->
+                named.getFreeBuilder().setName(prefix + command.getFree().getName());
             case JOB ->
                 named.getJobBuilder()
                         .setId(unlessEmpty(command.getJob().getId()))

@@ -81,7 +81,8 @@ final class RemoteBackend implements Backend {
                 .build()
                 .toByteArray();
         Call.Effect effect = command.getJob().hasRunNow() ? Call.Effect.UNREPEATABLE : Call.Effect.REPEATABLE;
-        return calls.atOnce(effect,
+        return calls.atOnce(
+                effect,
                 (connection, call) -> upgraded(connection)
                         .then(call.sending(connection.request("coordination.propose", proposal)))
                         .map(bytes -> parse(Result.parser(), bytes)));

@@ -52,6 +52,10 @@ final class Secrets {
         this.token = token == null ? null : new Secret<>(token);
     }
 
+    boolean usesTls() {
+        return tls != null;
+    }
+
     /** Completes once both can be used. */
     Mono<Void> read() {
         return Flux.fromStream(() -> Stream.of(tls, token).filter(Objects::nonNull))

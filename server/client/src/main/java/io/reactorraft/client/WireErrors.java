@@ -6,15 +6,19 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the reason why a connection broke, since RSocket only reports that it was closed. Also names the mistake if a port answers in HTTP
- * or TLS: RSocket would take those bytes for the length of a frame, and wait for the rest.
+ * Keeps the reason why a connection broke, since RSocket only reports that it was closed. Also names the mistake if a port answers in
+ * HTTP: RSocket would take those bytes for the length of a frame, and wait for the rest.
  */
 final class WireErrors extends ChannelInboundHandlerAdapter {
     private static final int HTTP = 'H' << 8 | 'T';
-    private static final int TLS_ALERT = 0x15_03;
 
+    private final boolean usesTls;
     private boolean seen;
     private volatile @Nullable Throwable first;
+
+    WireErrors(boolean usesTls) {
+        this.usesTls = usesTls;
+    }
 
     /** Null: nothing has failed on the wire. On any thread. */
     @Nullable
@@ -32,23 +36,28 @@ final class WireErrors extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (!seen && message instanceof ByteBuf bytes && bytes.readableBytes() >= Short.BYTES) {
-            String mistake = mistake(bytes.getUnsignedShort(bytes.readerIndex()));
-            if (mistake != null) {
-                bytes.release();
-                exceptionCaught(context, Failure.misconfigured(mistake));
-                return;
-            }
+        if (!seen && message instanceof ByteBuf bytes && isHttp(bytes)) {
+            bytes.release();
+            exceptionCaught(
+                    context,
+                    Failure.misconfigured("this port speaks HTTP: give the port of the server's --rsocket-listen"));
+        } else {
+            seen = true;
+            context.fireChannelRead(message);
         }
-        seen = true;
-        context.fireChannelRead(message);
     }
 
-    private static @Nullable String mistake(int twoBytes) {
-        return switch (twoBytes) {
-            case HTTP -> "this port speaks HTTP: give the port of the server's --rsocket-listen";
-            case TLS_ALERT -> "this port speaks TLS, and the client has TLS switched off";
-            default -> null;
-        };
+    private static boolean isHttp(ByteBuf bytes) {
+        return bytes.readableBytes() >= Short.BYTES && bytes.getUnsignedShort(bytes.readerIndex()) == HTTP;
+    }
+
+    /** A server with TLS does just this to a client without TLS. */
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (!seen && first == null && !usesTls) {
+            first = Failure.lost(
+                    "the server closed the connection without an answer, and the client has TLS switched off");
+        }
+        context.fireChannelInactive();
     }
 }

@@ -1,7 +1,5 @@
 package io.reactorraft.coordination;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.backend.Backend;
@@ -9,10 +7,12 @@ import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.SessionNews;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;

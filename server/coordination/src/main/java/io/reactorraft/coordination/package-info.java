@@ -14,7 +14,8 @@
  *   this process as an owner, on the owner's thread
  *     its session          SessionKeeper
  *     its requests         Owner, Claim, Patience, CommandQueue
- *     sessions of others   SessionExpiry
+ *   this process runs jobs, on the JobThread
+ *     runs and claims      JobRunner, JobPlan, JobRun, JobLink, JobClock, JobEvents, JobLeaderships
  *   a server's clients     GroupSessions, WaitingClients, ClientAnswers
  *   the replicated state, on the apply thread
  *     commands             CoordinationState, Commands, Results, Rules, Limits
@@ -24,7 +25,6 @@
  *     queries and lists    Queries, Listings
  *     fences and ids       Numbers
  *     snapshots, hash      StateWriter, StateReader, StateHash
- *     queries              Queries
  *   a replica as a backend
  *     what a process asks  ReplicaBackend, Views, SessionFeeds, Topics
  *     the tie to the node  Group, PartGroup, Attachment, StateListener, RulesGate

@@ -60,7 +60,8 @@ class ClientTest {
         assertThat(await(keys.deleteIf("conditions", revision + 1))).isEqualTo(new Written(false, revision));
         assertThat(await(keys.get("conditions"))).isEqualTo(new KeyValue<>("conditions", "a", revision));
         Written second = await(keys.putIf("conditions", "c", revision));
-        assertThat(await(keys.deleteIf("conditions", second.revision())).applied()).isTrue();
+        assertThat(await(keys.deleteIf("conditions", second.revision())).applied())
+                .isTrue();
         assertThat(await(keys.delete("conditions"))).isFalse();
         assertThat(keys.get("conditions").blockOptional(PATIENCE)).isEmpty();
     }
@@ -109,12 +110,14 @@ class ClientTest {
     @Test
     void namespacesShareNothing() {
         Coordination orders = client(SERVERS.client().namespace("shop").id("a")).coordination();
-        Coordination other = client(SERVERS.client().namespace("shop/x").id("b")).coordination();
+        Coordination other =
+                client(SERVERS.client().namespace("shop/x").id("b")).coordination();
         await(orders.map("x", Codec.utf8()).put("key", "of the shop"));
 
         assertThat(await(orders.lock("x/stock").hold(other.lock("stock").hold(Mono.just("both")))))
                 .isEqualTo("both");
-        assertThat(other.map("x", Codec.utf8()).get("key").blockOptional(PATIENCE)).isEmpty();
+        assertThat(other.map("x", Codec.utf8()).get("key").blockOptional(PATIENCE))
+                .isEmpty();
         assertThat(await(orders.instances().next())).containsExactly("a");
     }
 
@@ -135,7 +138,8 @@ class ClientTest {
             });
             awaitMembers(client);
 
-            assertThat(await(client.coordination().lock("hangs").hold(underLock))).isEqualTo("applied: true");
+            assertThat(await(client.coordination().lock("hangs").hold(underLock)))
+                    .isEqualTo("applied: true");
 
             await(behind.put("hangs/last", "x"));
             assertThat(watched).succeedsWithin(PATIENCE).isEqualTo(List.of("hangs/first", "hangs/once", "hangs/last"));
@@ -151,13 +155,19 @@ class ClientTest {
 
     @Test
     void writesAWatchAndALockOutlastTheStopOfTheLeader() {
-        String leader = await(clients.get(0).leadership().mapNotNull(ClusterLeadership::leaderId).next());
+        String leader = await(clients.get(0)
+                .leadership()
+                .mapNotNull(ClusterLeadership::leaderId)
+                .next());
         RaftClient client = client(RaftClient.builder(SERVERS.address(leader)));
         Keys<String> keys = client.keys(Codec.utf8());
         long from = await(keys.revision()) + 1;
         awaitMembers(client);
         Mono<List<Long>> writes = Flux.range(0, 300)
-                .flatMap(turn -> keys.put("failover", "x").delayUntil(done -> turn == 50 ? SERVERS.stop(leader) : Mono.empty()), 8)
+                .flatMap(
+                        turn -> keys.put("failover", "x")
+                                .delayUntil(done -> turn == 50 ? SERVERS.stop(leader) : Mono.empty()),
+                        8)
                 .collectSortedList();
         try {
             List<Long> revisions = await(client.coordination().lock("failover").hold(writes));

@@ -1,9 +1,9 @@
 package io.reactorraft.coordination;
 
-import org.jspecify.annotations.Nullable;
 import io.reactorraft.client.RaftClient;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** The remote form: each instance is a client of the shared servers. */

@@ -174,7 +174,8 @@ abstract class CoordinationContract {
         List<String> keys = List.of("", ".", "..", "a//b", "%", "%2F", "%2E", "ä <b>");
         SharedMap<String> odd = one.map("odd", Codec.utf8());
         await(odd.put("before", "x"));
-        Flux<Map<String, Entry<String>>> watch = two.map("odd", Codec.utf8()).watch().cache(1);
+        Flux<Map<String, Entry<String>>> watch =
+                two.map("odd", Codec.utf8()).watch().cache(1);
         assertThat(await(watch.next())).containsOnlyKeys("before");
 
         await(one.map("odd/a", Codec.utf8()).put("other", "x"));
@@ -269,7 +270,10 @@ abstract class CoordinationContract {
         form.stopThree().block(PATIENCE);
 
         assertThat(next).succeedsWithin(PATIENCE).isEqualTo(true);
-        assertThat(held).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(held)
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withCauseInstanceOf(RaftException.OutcomeUnknown.class);
         assertThat(streams).succeedsWithin(PATIENCE);
         await(two.instances().filter(Set.of("n1", "n2")::equals).next());
         StepVerifier.create(three.lock("stopping").hold(Mono.just(1)))

@@ -2,13 +2,13 @@ package io.reactorraft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.parallel.Isolated;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.cp.internal.datastructures.lock.AbstractFencedLockBasicTest;
 import org.junit.Before;
 import org.junit.Ignore;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.runner.JUnitCore;
 import org.junit.runner.Result;
 

@@ -1,6 +1,5 @@
 package io.reactorraft.coordination;
 
-import org.jspecify.annotations.Nullable;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
 import io.reactorraft.testkit.InMemoryLogStore;
@@ -9,6 +8,7 @@ import io.reactorraft.testkit.InMemorySnapshotStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;

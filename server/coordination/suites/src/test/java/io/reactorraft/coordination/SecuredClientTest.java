@@ -4,7 +4,6 @@ import static io.reactorraft.coordination.Form.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.client.Change;
@@ -12,8 +11,8 @@ import io.reactorraft.client.Keys;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.client.RaftClientBuilder;
 import io.reactorraft.server.access.SecurityFiles;
-import io.reactorraft.server.certs.CertificateAuthority.Issued;
 import io.reactorraft.server.certs.CertificateAuthority;
+import io.reactorraft.server.certs.CertificateAuthority.Issued;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -113,11 +113,22 @@ class SecuredClientTest {
         assertRejected(put(trusting().token(() -> READER)), "lacks a right");
         assertRejected(put(trusting().tokenFile(files.resolve("missing"))), "there is no token file");
         assertRejected(put(servers.client().tls()), "no authority that we trust");
-        assertRejected(put(servers.client().token(() -> WRITER)), "this port speaks TLS");
         assertRejected(
                 put(RaftClient.builder("localhost:" + servers.port("s1")).trust(files.resolve("ca.pem"))),
                 "its certificate is not for localhost");
         assertRejected(client(trusting()).coordination().lock("stock").hold(Mono.just(1)), "token");
+    }
+
+    @Test
+    void aClientWithoutTlsSaysSo() {
+        RaftClient client = client(servers.client());
+        client.leadership().subscribe();
+
+        String failure = Flux.interval(Duration.ofMillis(10))
+                .mapNotNull(tick -> client.status().lastFailure())
+                .blockFirst(PATIENCE);
+
+        assertThat(failure).contains("the client has TLS switched off");
     }
 
     @Test
@@ -132,7 +143,8 @@ class SecuredClientTest {
         try {
             write("tokens", OTHERS + "after-0123456789abcdef write\n");
             write("token", "after-0123456789abcdef\n");
-            Mono.defer(() -> client(trusting().token(() -> "before-0123456789abcdef")).ready())
+            Mono.defer(() -> client(trusting().token(() -> "before-0123456789abcdef"))
+                            .ready())
                     .then(Mono.delay(Duration.ofMillis(200)))
                     .repeat()
                     .onErrorComplete(RaftException.Rejected.class) // the server has read its file
