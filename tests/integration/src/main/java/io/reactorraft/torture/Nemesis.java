@@ -51,6 +51,7 @@ final class Nemesis implements MemberNemesis.Blows {
         DISK_FULL(1),
         SLOW_DISK(2),
         FAILING_DISK(2),
+        CUT_CLIENTS(1),
         MEMBERSHIP(9);
 
         private final int weight;
@@ -127,6 +128,7 @@ final class Nemesis implements MemberNemesis.Blows {
     public void deal(ServerNode victim) throws IOException, InterruptedException {
         List<Kind> able = kinds.stream()
                 .filter(each -> each != Kind.MEMBERSHIP && each != Kind.DISK_FULL && each != Kind.FAILING_DISK)
+                .filter(each -> each != Kind.CUT_CLIENTS)
                 .filter(each -> each != Kind.KILL || !isTooSoon())
                 .toList();
         if (!able.isEmpty()) {
@@ -144,6 +146,7 @@ final class Nemesis implements MemberNemesis.Blows {
             case DISK_FULL -> diskFull(victim);
             case SLOW_DISK -> slowDisk(victim);
             case FAILING_DISK -> failingDisk(victim);
+            case CUT_CLIENTS -> cutClients();
             case MEMBERSHIP -> throw new AssertionError("it has no victim");
         }
     }
@@ -279,6 +282,17 @@ final class Nemesis implements MemberNemesis.Blows {
 
     private List<ServerNode> othersThan(ServerNode victim) {
         return crew.all().stream().filter(node -> node != victim).toList();
+    }
+
+    /** For longer than their sessions last. */
+    private void cutClients() throws IOException, InterruptedException {
+        during(
+                "nothing reaches the Java clients",
+                () -> {
+                    wires.cutJavaClients();
+                    rest(4_500, 5_500);
+                },
+                wires::mendJavaClients);
     }
 
     private void slowDisk(ServerNode victim) throws IOException, InterruptedException {

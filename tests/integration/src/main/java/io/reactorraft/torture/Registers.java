@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
  * then another one takes its place, so that no history is longer than can be checked. Thread-safe.
  */
 final class Registers {
+    /** Of the keys of all registers, and of no other key. */
+    static final String PREFIX = "r";
+
     private static final int IN_USE = 5;
     private static final int CALLS_A_KEY = 400;
     private static final int MAX_CONFIGURATIONS = 1_000_000;
@@ -67,7 +70,7 @@ final class Registers {
     }
 
     private Register another() {
-        Register register = new Register("r" + all.size());
+        Register register = new Register(PREFIX + all.size());
         all.add(register);
         return register;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of real processes under faults, its members among what changes, and clients that write down what they asked and
- * were told. What must hold: every history is linearizable, every watcher is told of each change once and in order, no term
+ * were told. What must hold: every history is linearizable, every watcher is told of each change once and in order, no two holders overlap, no term
  * falls or has two leaders, no process ends by itself unless it was removed, and the cluster works again after the last fault,
  * with the members that were asked for.
  */
@@ -42,6 +42,7 @@ final class RunCampaign implements Campaign {
     private final LeadershipRecord leadership = new LeadershipRecord(finding);
     private final WatchTruth truth = new WatchTruth();
     private final Watchers watchers = new Watchers(truth);
+    private final JavaClients javaClients = new JavaClients(finding, truth);
     private final StoreClient store = new StoreClient(truth::acknowledged);
     private final ServerCommand server;
     private final CallExport export;
@@ -56,10 +57,19 @@ final class RunCampaign implements Campaign {
      *
      * @param rate calls a second, of all clients together
      */
-    record Plan(double minutes, int nodes, int clients, int watchers, int rate, Set<Nemesis.Kind> nemesis) {
+    record Plan(double minutes, int nodes, Callers callers, int rate, Set<Nemesis.Kind> nemesis) {
 
         boolean changesMembers() {
             return nemesis.contains(Nemesis.Kind.MEMBERSHIP);
+        }
+    }
+
+    /** How many there are of each kind. */
+    record Callers(int ofHttp, int ofJava, int watchers) {
+
+        /** Those that write and read. */
+        int clients() {
+            return ofHttp + ofJava;
         }
     }
 
@@ -68,7 +78,8 @@ final class RunCampaign implements Campaign {
         this.plan = plan;
         this.server = server;
         this.export = export;
-        this.shared = new RunClient.Shared(registers, finding, export, 1_000L * plan.clients() / plan.rate());
+        this.shared = new RunClient.Shared(
+                registers, finding, export, 1_000L * plan.callers().clients() / plan.rate());
     }
 
     @Override
@@ -112,8 +123,8 @@ final class RunCampaign implements Campaign {
         crew.start(founders);
         crew.all().forEach(leadership::watch);
         awaitService(founders);
-        List<Thread> clients = startClients(crew, random.split());
-        watchers.start(plan.watchers(), crew::urls, random.split(), store, finding);
+        List<Thread> clients = startClients(crew, wires, random.split());
+        watchers.start(plan.callers().watchers(), crew::urls, random.split(), store, finding);
         Nemesis foe = new Nemesis(crew, wires, leadership, store, plan.nemesis(), random.split());
         MemberNemesis changing = new MemberNemesis(crew, starts(wires), leadership, store, foe, random.split());
         foe.deals(changing);
@@ -168,16 +179,26 @@ final class RunCampaign implements Campaign {
         };
     }
 
-    private List<Thread> startClients(Crew crew, SplittableRandom random) {
+    private List<Thread> startClients(Crew crew, Wires wires, SplittableRandom random) {
         List<Thread> clients = new ArrayList<>();
-        for (int i = 0; i < plan.clients(); i++) {
-            RunClient runs = new RunClient(i, crew::urls, random.split(), store, shared);
+        if (plan.callers().ofJava() > 0) {
+            javaClients.startRivals(crew::urls, random.split());
+        }
+        for (int i = 0; i < plan.callers().clients(); i++) {
+            RunClient runs = i < plan.callers().ofHttp()
+                    ? new RunClient(i, crew::urls, random.split(), store, shared)
+                    : javaClient(i, wires.host(crew.all().get(i % plan.nodes()).id()), random.split());
             Thread client = new Thread(runs, "torture-client-" + i);
             client.setDaemon(true);
             clients.add(client);
             client.start();
         }
         return clients;
+    }
+
+    private RunClient javaClient(int number, String host, SplittableRandom random) {
+        Store way = javaClients.start(host + ":" + ServerCommand.RSOCKET_PORT, random.split());
+        return new RunClient(number, () -> List.of("any"), random, way, shared);
     }
 
     /** Nobody writes any more: what is there now is what all watchers have to have been told of. */
@@ -189,6 +210,7 @@ final class RunCampaign implements Campaign {
             Long compacted = store.number(url, "compactedRevision");
             if (content != null && compacted != null) {
                 watchers.judge(content, compacted, finding);
+                javaClients.judge(content, compacted);
                 return;
             }
             if (System.nanoTime() > end) {
@@ -214,7 +236,7 @@ final class RunCampaign implements Campaign {
 
     /** What was acknowledged at any time is there, at every node. */
     private void readAll(List<ServerNode> nodes, SplittableRandom random) throws InterruptedException {
-        RunClient reader = new RunClient(plan.clients(), List::of, random, store, shared);
+        RunClient reader = new RunClient(plan.callers().clients(), List::of, random, store, shared);
         long end = System.nanoTime() + RECOVERY_NANOS;
         for (Register register : registers.all()) {
             registers.acquire(register);
@@ -234,6 +256,8 @@ final class RunCampaign implements Campaign {
         leadership.close();
         shared.stop.set(true);
         watchers.close();
+        javaClients.close();
+        Files.writeString(directory.resolve("java-clients.txt"), javaClients.story());
         Files.writeString(directory.resolve("watchers.txt"), watchers.story());
         Files.writeString(directory.resolve("histories.txt"), registers.story());
         Files.writeString(directory.resolve("leadership.txt"), leadership.story());
@@ -252,7 +276,7 @@ final class RunCampaign implements Campaign {
         MemberNemesis changing = members;
         return String.format(
                 Locale.ROOT,
-                "%d calls, %.1f %% of them answered; %d leader changes, %.1f a minute; %s; %s%s; %d keys, %d undecided",
+                "%d calls, %.1f %% of them answered; %d leader changes, %.1f a minute; %s; %s%s; %s; %d keys, %d undecided",
                 count(),
                 100 * succeeding(),
                 changes,
@@ -260,6 +284,7 @@ final class RunCampaign implements Campaign {
                 foe == null ? "no fault" : foe.dealt(),
                 changing == null || !plan.changesMembers() ? "" : changing.told() + "; ",
                 watchers.told(),
+                javaClients.told(),
                 registers.all().size(),
                 registers.undecided());
     }

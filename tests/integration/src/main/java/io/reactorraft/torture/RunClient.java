@@ -34,7 +34,7 @@ final class RunClient implements Runnable {
     private final int number;
     private final Supplier<List<String>> urls;
     private final SplittableRandom random;
-    private final StoreClient store;
+    private final Store store;
     private final Shared shared;
     private final Map<String, Seen> seen = new HashMap<>();
     private long written;
@@ -60,7 +60,7 @@ final class RunClient implements Runnable {
     /** The last that was seen of a key; revision 0: that it is absent. */
     private record Seen(@Nullable String value, long revision) {}
 
-    RunClient(int number, Supplier<List<String>> urls, SplittableRandom random, StoreClient store, Shared shared) {
+    RunClient(int number, Supplier<List<String>> urls, SplittableRandom random, Store store, Shared shared) {
         this.number = number;
         this.urls = urls;
         this.random = random;
@@ -151,7 +151,7 @@ final class RunClient implements Runnable {
     private boolean write(Register register, KeyValueCall asked, String value, @Nullable Long condition)
             throws InterruptedException {
         // Only with a key may a write be tried again that may have been applied.
-        String idempotencyKey = random.nextBoolean() ? uuid() : null;
+        String idempotencyKey = random.nextBoolean() && !store.retriesByItself() ? uuid() : null;
         String url = home();
         History<KeyValueCall, KeyValueAnswer>.Call call = register.history().invoke(number, asked);
         CallExport.Call exported = shared.export.write(number, register.key(), value, condition);

@@ -43,8 +43,8 @@ final class RunCommand implements Callable<Integer> {
             paramLabel = "FAULT",
             converter = KindConverter.class,
             description =
-                    "which ones: kill, pause, partition, one-way, disk-full, slow-disk, failing-disk, membership; all of"
-                            + " them unless given")
+                    "which ones: kill, pause, partition, one-way, disk-full, slow-disk, failing-disk, cut-clients,"
+                            + " membership; all of them unless given")
     private Set<Nemesis.Kind> nemesis = EnumSet.allOf(Nemesis.Kind.class);
 
     @Option(
@@ -53,8 +53,14 @@ final class RunCommand implements Callable<Integer> {
             description = "how many found the cluster, 3 unless given; with changes of the members two more stand by")
     private int nodes = 3;
 
-    @Option(names = "--clients", paramLabel = "N", description = "how many, 6 unless given")
+    @Option(names = "--clients", paramLabel = "N", description = "how many of HTTP, 6 unless given")
     private int clients = 6;
+
+    @Option(
+            names = "--java-clients",
+            paramLabel = "N",
+            description = "how many that also watch and hold locks, 3 unless given; 0 for a released server")
+    private int javaClients = 3;
 
     @Option(names = "--watchers", paramLabel = "N", description = "how many, 3 unless given")
     private int watchers = 3;
@@ -85,10 +91,10 @@ final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (nodes < 2 || clients < 1 || rate < clients || watchers < 0) {
+        if (nodes < 2 || clients < 1 || javaClients < 0 || rate < clients + javaClients || watchers < 0) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "at least 2 nodes, 1 client, a call a second each, and no less than 0 watchers");
+                    "at least 2 nodes, 1 client, a call a second each, and no less than 0 watchers and Java clients");
         }
         if (!Files.exists(server)) {
             throw new ParameterException(spec.commandLine(), "no " + server + ": build it, or name it with --server");
@@ -100,7 +106,8 @@ final class RunCommand implements Callable<Integer> {
             }
         }
         if (inside) {
-            RunCampaign.Plan plan = new RunCampaign.Plan(minutes, nodes, clients, watchers, rate, nemesis);
+            RunCampaign.Plan plan = new RunCampaign.Plan(
+                    minutes, nodes, new RunCampaign.Callers(clients, javaClients, watchers), rate, nemesis);
             try (CallExport calls = CallExport.to(export)) {
                 return options.run(
                         (int) Math.ceil(minutes),

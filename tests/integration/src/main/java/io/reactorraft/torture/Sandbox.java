@@ -18,7 +18,8 @@ final class Sandbox {
     private static final List<String> TOOLS = List.of("ip", "tc", "nsenter", "fsfreeze", "fallocate");
     private static final String TRIAL = "ip link add hub type bridge && ip link add near type veth peer name far"
             + " && tc qdisc add dev near root handle 1: htb && tc class add dev near parent 1: classid 1:1 htb rate 4kbit"
-            + " && tc filter add dev near parent 1: protocol ip prio 1 u32 match ip dst 10.0.0.1/32 flowid 1:1";
+            + " && tc filter add dev near parent 1: protocol ip prio 1 u32 match ip dst 10.0.0.1/32 flowid 1:1"
+            + " && ip rule add ipproto tcp sport 1 blackhole";
     private static final long COMMAND_SECONDS = 60;
 
     private Sandbox() {}

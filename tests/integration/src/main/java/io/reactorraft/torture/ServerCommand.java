@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ServerCommand(Path jar, @Nullable Path patch) {
     static final int HTTP_PORT = 8001;
+    static final int RSOCKET_PORT = 9001;
     private static final int PEER_PORT = 7001;
     private static final String HEAP = "-Xmx192m";
 
@@ -60,6 +61,7 @@ record ServerCommand(Path jar, @Nullable Path patch) {
         command.add("io.reactorraft.server.RaftServer");
         List<String> flags =
                 new ArrayList<>(List.of("--insecure", "--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES)));
+        flags.addAll(List.of("--rsocket-listen", wires.host(id) + ":" + RSOCKET_PORT));
         flags.addAll(how);
         return new Serve("torture", id, data, peer(wires, id), wires.host(id) + ":" + HTTP_PORT)
                 .command(command, flags);

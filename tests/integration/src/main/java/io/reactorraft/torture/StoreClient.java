@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The store over HTTP: each call is answered, did certainly nothing, or may have done something. Thread-safe. */
-final class StoreClient {
+final class StoreClient implements Store {
     /** The server answers everything within ten. */
     static final Duration PATIENCE = Duration.ofSeconds(13);
 
@@ -61,8 +61,8 @@ final class StoreClient {
         }
     }
 
-    /** A linearizable read; its client waits no longer than that. */
-    Answer read(String url, String key, Duration patience) throws InterruptedException {
+    @Override
+    public Answer read(String url, String key, Duration patience) throws InterruptedException {
         HttpResponse<String> response =
                 send(request(url, key).timeout(patience).GET().build());
         if (response == null || response.statusCode() >= 500) {
@@ -81,13 +81,8 @@ final class StoreClient {
         };
     }
 
-    /**
-     * A write.
-     *
-     * @param condition null: none; else the revision that the key must have, 0: that it must be absent
-     * @param idempotencyKey null: none
-     */
-    Answer write(String url, String key, String value, @Nullable Long condition, @Nullable String idempotencyKey)
+    @Override
+    public Answer write(String url, String key, String value, @Nullable Long condition, @Nullable String idempotencyKey)
             throws InterruptedException {
         HttpRequest.Builder request = request(url, key).PUT(BodyPublishers.ofString(value));
         if (condition != null) {

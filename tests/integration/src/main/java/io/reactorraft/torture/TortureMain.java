@@ -35,6 +35,7 @@ public final class TortureMain implements Runnable {
     /** Runs one subcommand and exits. */
     public static void main(String[] arguments) {
         // No logger is bound here on purpose: what the stores log of every repair would drown the story.
+        System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.exit(execute(
                 new PrintWriter(System.out, true, StandardCharsets.UTF_8),

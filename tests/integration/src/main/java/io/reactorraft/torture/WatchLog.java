@@ -112,6 +112,12 @@ final class WatchLog {
         stretches.add(new Stretch(before, revision));
     }
 
+    /** A change, as the Java client reports it. */
+    synchronized void told(Event event) {
+        change(now(), event.revision(), event.value() == null ? "delete" : "put", event);
+        now().until = event.revision();
+    }
+
     /** A stream begins: what the last one left unfinished counts for nothing. */
     synchronized void opened() {
         id = null;

@@ -46,21 +46,25 @@ final class Watchers implements AutoCloseable {
 
     /** Waits until all were told of everything up to that revision, which is the last, and holds it against the content. */
     void judge(StoreClient.Content content, long compacted, Finding finding) throws InterruptedException {
-        long end = System.nanoTime() + LAST_EVENT_NANOS;
         for (Watcher each : watchers) {
-            while (each.log().until() < content.revision()) {
-                finding.throwIfMade();
-                if (System.nanoTime() > end) {
-                    throw new ViolationException(each.log() + " is told of no more than "
-                            + each.log().until() + ", while nothing is wrong and the store is at "
-                            + content.revision());
-                }
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            }
+            awaitTold(each.log(), content.revision(), finding);
             each.end();
         }
         truth.judge(watchers.stream().map(Watcher::log).toList(), content.revision(), content.entries());
         watchers.forEach(each -> each.checkForgotten(compacted));
+    }
+
+    /** Waits until the watcher was told of everything up to the store's last revision. */
+    static void awaitTold(WatchLog log, long revision, Finding finding) throws InterruptedException {
+        long end = System.nanoTime() + LAST_EVENT_NANOS;
+        while (log.until() < revision) {
+            finding.throwIfMade();
+            if (System.nanoTime() > end) {
+                throw new ViolationException(log + " is told of no more than " + log.until()
+                        + ", while nothing is wrong and the store is at " + revision);
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
     }
 
     /** How it goes, in a few words. */

@@ -79,6 +79,22 @@ final class Wires {
         ip("-n " + from + " neigh del " + host(to) + " dev eth0");
     }
 
+    /** Nothing that any node sends from its RSocket port arrives. Requests still do, so writes are applied without an answer. */
+    void cutJavaClients() throws IOException, InterruptedException {
+        ruleOfRSocket("add");
+    }
+
+    /** Undoes {@link #cutJavaClients}. */
+    void mendJavaClients() throws IOException, InterruptedException {
+        ruleOfRSocket("del");
+    }
+
+    private void ruleOfRSocket(String verb) throws IOException, InterruptedException {
+        for (String id : ids) {
+            ip("-n " + id + " rule " + verb + " ipproto tcp sport " + ServerCommand.RSOCKET_PORT + " blackhole");
+        }
+    }
+
     /** What one sends arrives at the other late, and later and later. Idempotent. */
     void slow(String from, String to) throws IOException, InterruptedException {
         tc(from, "class change dev eth0 parent 1: classid " + way(to) + " htb " + SLOW);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TortureTest {
 
     /** All but changes of the members, which have a run of their own: {@link TortureOfMembersTest}. */
-    private static final String FAULTS = "kill,pause,partition,one-way,slow-disk,disk-full,failing-disk";
+    private static final String FAULTS = "kill,pause,partition,one-way,slow-disk,disk-full,failing-disk,cut-clients";
 
     @TempDir
     private Path directory;
