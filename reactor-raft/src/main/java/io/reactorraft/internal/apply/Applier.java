@@ -58,7 +58,7 @@ public final class Applier<C, R> {
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private final TaskWatchdog watchdog;
     private final Machines<C, R> machines;
-    private final Sinks.One<Remains> remains = Sinks.one();
+    private final Sinks.One<AppliedView> remains = Sinks.one();
     private volatile AppliedView view;
     private volatile @Nullable Long restoresSince;
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
@@ -463,15 +463,18 @@ public final class Applier<C, R> {
         queue.post(() -> {
             boolean isWhole = !hasEnded() && !restoration.isUnderWay() && halt() == null && !isRewound();
             stop();
-            remains.tryEmitValue(new Remains(state.view(), isWhole));
+            remains.tryEmitValue(isWhole ? state.view() : null);
             reads.end(why);
         });
         queue.end(done::tryEmitEmpty);
         return done.asMono();
     }
 
-    /** Emits once the applier has ended, and calls the state machines no more. */
-    public Mono<Remains> remains() {
+    /**
+     * What the state machines hold once the applier has ended; with index 0 if it has given them nothing. Empty if a snapshot was half
+     * restored, or an entry may have had half its effect.
+     */
+    public Mono<AppliedView> remains() {
         return remains.asMono();
     }
 }

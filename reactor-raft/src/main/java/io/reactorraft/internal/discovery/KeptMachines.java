@@ -1,6 +1,5 @@
 package io.reactorraft.internal.discovery;
 
-import io.reactorraft.internal.apply.Remains;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.GroupOrigin;
@@ -35,12 +34,12 @@ final class KeptMachines {
         this.instance = instance;
     }
 
-    /** A member has ended. A state that is half restored, or halted, counts as none. */
-    void take(Remains remains) {
-        if (!remains.isWhole()) {
+    /** A member has ended. {@code remains} is null if its state is half restored, or halted: that counts as none. */
+    void take(@Nullable AppliedView remains) {
+        if (remains == null) {
             held = null;
-        } else if (remains.view().index() > 0) {
-            held = remains.view();
+        } else if (remains.index() > 0) {
+            held = remains;
             isSaved = false;
         }
     }

@@ -162,9 +162,6 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         instance.signals().post(() -> members.set(Optional.of(member)));
         member.leadership().subscribe(this::show, instance.lifecycle()::fail);
         member.ready().subscribe(nothing -> {}, endedBefore -> {}, () -> hasCaughtUp(of));
-        if (isLeaving) { // it was told between its decision and now
-            member.ready().then(member.prepareToStop()).subscribe(nothing -> {}, endedBefore -> {});
-        }
     }
 
     private void show(Leadership ofMember) {
@@ -194,6 +191,9 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         GroupBegan before = group;
         boolean isNew = before == null || !before.id().equals(now.id());
         records.readiness().caughtUp();
+        if (isLeaving) { // it was told so while it joined
+            member.prepareToStop().subscribe(nothing -> {}, instance.lifecycle()::fail);
+        }
         if (isNew) {
             group = now;
             LOG.info(

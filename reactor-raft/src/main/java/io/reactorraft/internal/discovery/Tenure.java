@@ -212,7 +212,7 @@ final class Tenure<C, R> {
                 .then(signalled)
                 .then(node.applier().remains())
                 .publishOn(instance.control())
-                .doOnNext(records.machines()::take)
+                .doOnSuccess(records.machines()::take)
                 .then(younger == null ? Mono.empty() : save(younger))
                 .doOnSuccess(done -> forgetPeers(node));
     }

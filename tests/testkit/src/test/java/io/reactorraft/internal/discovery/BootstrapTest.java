@@ -165,6 +165,21 @@ class BootstrapTest {
     }
 
     @Test
+    void thatPrepareToStopNeitherJoinNorAgreeToABootstrap() {
+        Pod leaving = pods.start();
+        Pod other = pods.start();
+        pods.await(leaving.node.prepareToStop());
+
+        pods.pass(Deployment.SETTLE.multipliedBy(2));
+        assertThat(other.alarm(Alarm.Kind.NOT_FOUNDED)).contains(leaving.address + " is stopping");
+        pods.listed.remove(leaving.address);
+        pods.until(other::leads);
+        pods.pass(Deployment.SETTLE);
+
+        assertThat(other.node.membership().members()).hasSize(1);
+    }
+
+    @Test
     void refuseChangesOfTheMembersByHand() {
         Pod pod = pods.bootstrap(1).get(0);
 

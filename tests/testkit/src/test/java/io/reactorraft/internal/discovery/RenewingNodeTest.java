@@ -149,6 +149,25 @@ class RenewingNodeTest {
     }
 
     @Test
+    void takesAHalfRestoredStateForNone() {
+        Pod founder = pods.bootstrap(1).get(0);
+        pods.await(founder.node.propose("half"));
+        Pod newcomer = pods.add(1);
+        newcomer.state.endOfRestore = Mono.never();
+        pods.start(newcomer);
+        pods.until(() -> !newcomer.state.words.isEmpty());
+        assertThatThrownBy(() -> pods.await(newcomer.node.read(Consistency.STALE, () -> "early")))
+                .hasCauseInstanceOf(RaftException.NotLeader.class);
+
+        founder.delete();
+        newcomer.state.endOfRestore = Mono.empty();
+        pods.until(() -> !newcomer.groups.isEmpty());
+
+        assertThat(newcomer.groups.get(0).origin()).isEqualTo(GroupBegan.Origin.EMPTY);
+        assertThat(newcomer.state.words).isEmpty();
+    }
+
+    @Test
     void rejoinsItsGroupAfterItWasRemoved() {
         List<Pod> all = pods.bootstrap(4);
         Pod away = all.stream().filter(pod -> !pod.leads()).findFirst().orElseThrow();

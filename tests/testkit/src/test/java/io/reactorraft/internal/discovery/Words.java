@@ -19,6 +19,7 @@ final class Words implements StateMachine<String, String> {
 
     final List<String> words = new ArrayList<>();
     final List<Integer> beginnings = new ArrayList<>();
+    Mono<Void> endOfRestore = Mono.empty();
     private final int version;
 
     Words(int version) {
@@ -59,7 +60,7 @@ final class Words implements StateMachine<String, String> {
         words.clear();
         return snapshot.doOnNext(
                         bytes -> words.add(StandardCharsets.UTF_8.decode(bytes).toString()))
-                .then();
+                .then(endOfRestore);
     }
 
     @Override
