@@ -9,26 +9,26 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
 /** Puts {@link JobSchedulingProcessor} in the place of the processor that {@code @EnableScheduling} defines. */
 public final class SchedulingTakeover implements BeanDefinitionRegistryPostProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(SchedulingTakeover.class);
-    private static final String NAME = TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME;
 
+    /** The bean's name differs between the versions of Spring. */
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
-        if (registry.containsBeanDefinition(NAME) && isSpringsOwn(registry.getBeanDefinition(NAME))) {
-            RootBeanDefinition processor = new RootBeanDefinition(JobSchedulingProcessor.class);
-            processor.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
-            registry.removeBeanDefinition(NAME);
-            registry.registerBeanDefinition(NAME, processor);
+        for (String name : registry.getBeanDefinitionNames()) {
+            if (isSpringsOwn(registry.getBeanDefinition(name))) {
+                RootBeanDefinition processor = new RootBeanDefinition(JobSchedulingProcessor.class);
+                processor.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
+                registry.removeBeanDefinition(name);
+                registry.registerBeanDefinition(name, processor);
+            }
         }
     }
 
     private static boolean isSpringsOwn(BeanDefinition definition) {
-        return SchedulingConfiguration.class.getName().equals(definition.getFactoryBeanName())
-                || ScheduledAnnotationBeanPostProcessor.class.getName().equals(definition.getBeanClassName());
+        return SchedulingConfiguration.class.getName().equals(definition.getFactoryBeanName());
     }
 
     @Override
