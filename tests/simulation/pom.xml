@@ -15,6 +15,7 @@
     <main.class>io.reactorraft.simulation.SimulationMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <surefire.jit.flags/>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

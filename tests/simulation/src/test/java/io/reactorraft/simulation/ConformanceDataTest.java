@@ -17,13 +17,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The data that others wrote. It stands beside the project, or where {@code -Dreactorraft.conformance=FOLDER} says; where
+ * The data that others wrote. It stands beside the project, or where {@code REACTOR_RAFT_CONFORMANCE} says; where
  * it is missing these tests are skipped.
  */
 class ConformanceDataTest {
 
     private static final Path DATA =
-            Path.of(System.getProperty("reactorraft.conformance", "../../../shared/conformance"));
+            Path.of(System.getenv().getOrDefault("REACTOR_RAFT_CONFORMANCE", "../../../shared/conformance"));
 
     @ParameterizedTest
     @CsvSource({
