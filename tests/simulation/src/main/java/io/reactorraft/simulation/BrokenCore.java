@@ -79,9 +79,9 @@ final class BrokenCore extends ClassLoader {
         return call("seed", trials.layer().name(), trials.mode().name(), seed);
     }
 
-    /** Runs a seed of {@code replicas}: what is violated; empty: nothing. */
-    Optional<String> replicas(long seed) {
-        return call("replicas", seed);
+    /** Runs a seed of {@code replicas} or {@code deployment}: what is violated; empty: nothing. */
+    Optional<String> seed(String simulation, long seed) {
+        return call(simulation, seed);
     }
 
     /** Runs a script to its end, whatever it expects, and tells the core's steps. What went wrong; empty: nothing. */

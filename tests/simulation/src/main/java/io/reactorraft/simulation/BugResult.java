@@ -22,6 +22,8 @@ record BugResult(String id, String digest, List<Finding> findings) {
     /** The simulation of commands that fail. */
     static final String REPLICAS = "replicas";
 
+    static final String DEPLOYMENT = "deployment";
+
     /**
      * What one suite found.
      *

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the suites against one copy of the core, each until it notices something. A bug of the runtime gets {@code replicas} alone. */
+/** Runs the suites against one copy of the core, each until it notices something. A bug of the runtime gets one simulation alone: {@code deployment} if its id begins with B, else {@code replicas}. */
 final class BugTrial {
 
     /** A seed takes a few hundredths of a second. */
@@ -54,8 +54,11 @@ final class BugTrial {
                 scripts(sources, patience, findings);
                 simulation(core, patience, findings);
             }
-            if (sources.hasBrokenRuntime() || id.equals(BugCampaign.CONTROL)) {
-                replicas(core, patience, findings);
+            if (id.equals(BugCampaign.CONTROL)) {
+                runtime(BugResult.REPLICAS, core, patience, findings);
+                runtime(BugResult.DEPLOYMENT, core, patience, findings);
+            } else if (sources.hasBrokenRuntime()) {
+                runtime(id.startsWith("B") ? BugResult.DEPLOYMENT : BugResult.REPLICAS, core, patience, findings);
             }
         }
         return new BugResult(id, sources.digest(), findings);
@@ -101,14 +104,15 @@ final class BugTrial {
         findings.add(new Finding(BugResult.SCRIPTS, tried, noticed.orElse(null)));
     }
 
-    private void replicas(BrokenCore core, Patience patience, List<Finding> findings) throws InterruptedException {
+    private void runtime(String simulation, BrokenCore core, Patience patience, List<Finding> findings)
+            throws InterruptedException {
         long tried = 0;
         Optional<String> noticed = Optional.empty();
         while (noticed.isEmpty() && tried < seeds.most) {
             long seed = ++tried;
-            noticed = patience.with(SEED_LIMIT, () -> core.replicas(seed));
+            noticed = patience.with(SEED_LIMIT, () -> core.seed(simulation, seed));
         }
-        findings.add(new Finding(BugResult.REPLICAS, tried, noticed.orElse(null)));
+        findings.add(new Finding(simulation, tried, noticed.orElse(null)));
     }
 
     /** Seed by seed, every way of running one in turn, so that the one that notices a bug soonest ends it. */

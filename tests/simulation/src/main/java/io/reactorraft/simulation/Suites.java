@@ -1,6 +1,7 @@
 package io.reactorraft.simulation;
 
 import io.reactorraft.core.StepTrace;
+import io.reactorraft.simulation.deployment.DeploymentRun;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import io.reactorraft.testkit.FaultMode;
 import java.util.List;
@@ -27,6 +28,11 @@ final class Suites {
     /** What this seed of {@code replicas} violates; null: nothing. */
     static @Nullable String replicas(long seed) {
         return ReplicaRun.run(seed, null).violation();
+    }
+
+    /** What this seed of {@code deployment} violates; null: nothing. */
+    static @Nullable String deployment(long seed) {
+        return DeploymentRun.run(seed, null).violation();
     }
 
     /** Runs the script to its end; null, or why it cannot be read. */

@@ -1,0 +1,77 @@
+package io.reactorraft.simulation;
+
+import io.reactorraft.simulation.deployment.DeploymentRun;
+import io.reactorraft.simulation.deployment.Reached;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import reactor.core.publisher.Hooks;
+
+/** {@code deployment}: instances with a discovery under a controller; there must never be two groups. */
+@Command(
+        name = "deployment",
+        description = "Scales, rolls, kills and cuts off instances that find their group by themselves;"
+                + " the last line is seeds, events, violations.",
+        mixinStandardHelpOptions = true)
+final class DeploymentCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(names = "--seeds", required = true, paramLabel = "A..B", converter = SeedRange.Converter.class)
+    private SeedRange seeds = new SeedRange(0, 0);
+
+    @Option(names = "--tell", description = "tells every step")
+    private boolean tell;
+
+    private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
+    private final List<String> dropped = new ArrayList<>();
+    private long events;
+    private long violations;
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        Hooks.onErrorDropped(error -> dropped.add("an error was dropped: " + error));
+        try {
+            for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
+                add(seed, DeploymentRun.run(seed, tell ? out::println : null), out);
+            }
+        } finally {
+            Hooks.resetOnErrorDropped();
+        }
+        List<Reached> missed = new ArrayList<>();
+        for (Reached each : Reached.values()) {
+            long count = reached.getOrDefault(each, 0L);
+            out.println(each + " " + count + " (at least " + each.leastIn(seeds.count()) + ")");
+            if (count < each.leastIn(seeds.count())) {
+                missed.add(each);
+            }
+        }
+        if (!missed.isEmpty()) {
+            out.println("too few in seeds " + seeds + ", which proves nothing: " + missed);
+        }
+        out.println("seeds " + seeds.count() + ", events " + events + ", violations " + violations);
+        return violations == 0 && missed.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private void add(long seed, DeploymentRun.Result result, PrintWriter out) {
+        events += result.events();
+        result.reached().forEach((each, count) -> reached.merge(each, count, Long::sum));
+        String violation = result.violation() == null && !dropped.isEmpty() ? dropped.get(0) : result.violation();
+        dropped.clear();
+        if (violation != null) {
+            violations++;
+            out.println("seed " + seed + ": " + violation);
+            out.println("  replay: " + SimulationMain.REPLAY + "deployment --tell --seeds " + seed);
+        }
+    }
+}

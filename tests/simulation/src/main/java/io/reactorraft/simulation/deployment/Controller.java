@@ -1,0 +1,172 @@
+package io.reactorraft.simulation.deployment;
+
+import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.SimulatedWorld;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Starts and stops instances as the controller of a Deployment does, and keeps the list true: an address is listed from before its process
+ * starts until after that has ended. The controller knows nothing of votes, and waits for readiness alone.
+ */
+final class Controller {
+    private static final long LONGEST_DRAIN_MILLIS = 3_000;
+    private static final long LONGEST_UNLISTING_MILLIS = 2_000;
+
+    private final Stage stage;
+    private final SimulatedWorld world;
+    private final Checks checks;
+    private final AddressList list;
+    private final List<String> freeAddresses = new ArrayList<>();
+    private final List<Instance> stillListed = new ArrayList<>(); // which have ended
+    private int started;
+    private int replicas;
+    private int side;
+
+    Controller(Stage stage, Checks checks, AddressList list) {
+        this.stage = stage;
+        this.world = stage.world();
+        this.checks = checks;
+        this.list = list;
+    }
+
+    int replicas() {
+        return replicas;
+    }
+
+    /** New instances start on this side of a partition. */
+    void startOnSide(int newSide) {
+        side = newSide;
+    }
+
+    Instance start() {
+        return start(RaftMetrics.NONE);
+    }
+
+    Instance start(RaftMetrics metrics) {
+        boolean reuses = !freeAddresses.isEmpty() && world.percent(50);
+        if (reuses) {
+            stage.count(Reached.REUSED_ADDRESS);
+        }
+        String address = reuses
+                ? freeAddresses.remove(freeAddresses.size() - 1)
+                : "10.0." + started / 200 + "." + (started % 200 + 1) + ":7001";
+        int zones = stage.setup().zones();
+        return start(address, zones == 0 ? "" : "z" + world.between(1, zones), metrics);
+    }
+
+    private Instance start(String address, String zone, RaftMetrics metrics) {
+        long skew = stage.setup().largestSkewMillis();
+        SimulatedProcess process = world.newProcess(
+                address, world.percent(50) ? world.between(-skew, skew) : world.oneOf(List.of(-skew, skew)));
+        process.moveTo(side, false);
+        list.add(address);
+        Instance instance = new Instance(
+                new Instance.Pod("p" + ++started, process, zone, list.discoveryOf(process), metrics), stage, checks);
+        instance.start();
+        return instance;
+    }
+
+    /** A planned stop, with requests around it. */
+    void stop(Instance instance) {
+        stage.count(Reached.PLANNED_STOP);
+        long drain = world.percent(30) ? 0 : stage.nanosUpTo(LONGEST_DRAIN_MILLIS);
+        long begun = world.now();
+        instance.stop(drain, () -> instance.process().after(0, () -> kill(instance)));
+        world.after(drain + stage.setup().config().stopGrace().plusSeconds(1).toNanos(), () -> {
+            if (instance.process().isRunning() && !instance.stoodStillSince(begun)) {
+                world.violation("the stop takes longer than its grace: " + instance);
+            }
+        });
+        for (Instance asked : stage.some(stage.running(), 2)) {
+            asked.process().after(stage.nanosUpTo(400) + (world.percent(50) ? drain : 0), asked.client()::sendAny);
+        }
+    }
+
+    /** Ends the process at once. Its address is unlisted a moment later. */
+    void kill(Instance instance) {
+        instance.end(false);
+        stillListed.add(instance);
+        world.after(stage.nanosUpTo(LONGEST_UNLISTING_MILLIS), () -> unlist(instance));
+    }
+
+    /** The machine is off. The address stays listed until {@link #unlistTheDead}. */
+    void vanish(Instance instance) {
+        instance.end(true);
+        stillListed.add(instance);
+    }
+
+    /** Kills the process, and starts another at its address, which stays listed. */
+    Instance restartInPlace(Instance instance) {
+        stage.count(Reached.RESTART_IN_PLACE);
+        instance.end(false);
+        Instance next = start(instance.address(), instance.zone(), RaftMetrics.NONE);
+        list.remove(instance.address());
+        return next;
+    }
+
+    void unlistTheDead() {
+        List.copyOf(stillListed).forEach(this::unlist);
+    }
+
+    private void unlist(Instance instance) {
+        if (stillListed.remove(instance)) {
+            world.tell("list", () -> "drops " + instance.address());
+            list.remove(instance.address());
+            freeAddresses.add(instance.address());
+        }
+    }
+
+    /** Starts or stops instances until there are so many. Those that are not ready stop first, and otherwise any. */
+    void scaleTo(int count) {
+        world.tell("controller", () -> "wants " + count + " instances");
+        replicas = count;
+        if (count > 20) {
+            stage.count(Reached.MORE_THAN_TWENTY_INSTANCES);
+        }
+        long longestGap = world.oneOf(List.of(0L, 10L, 4_000L / count));
+        while (stage.staying().size() < count && !world.hasEnded()) {
+            start();
+            stage.passUpTo(longestGap);
+        }
+        List<Instance> staying = stage.staying();
+        stage.some(staying, staying.size()).stream()
+                .sorted(Comparator.comparing(instance -> instance.status().readyToServe()))
+                .limit(Math.max(0, staying.size() - count))
+                .toList()
+                .forEach(this::stop);
+    }
+
+    /**
+     * Replaces these instances. Stopping instances do not count, so all old ones may stop together.
+     *
+     * @param surge how many instances there may be beyond the replicas
+     * @param unavailable how many of the replicas may be missing, or not ready
+     */
+    void roll(List<Instance> outdated, int surge, int unavailable) {
+        world.tell("controller", () -> "rolls with surge " + surge + " and " + unavailable + " unavailable");
+        stage.count(Reached.ROLLOUT);
+        List<Instance> old = new ArrayList<>(stage.some(outdated, outdated.size()));
+        while (!old.isEmpty() && !world.hasEnded()) {
+            while (stage.staying().size() < replicas + Math.min(surge, old.size())) {
+                start();
+            }
+            if (!stage.await(2 * stage.setup().settleMillis(), () -> countReady() > replicas - unavailable)) {
+                world.violation("the rollout hangs: " + stage.staying());
+            }
+            stage.passUpTo(1_000);
+            while (!old.isEmpty() && countReady() > replicas - unavailable) {
+                stop(old.remove(0));
+            }
+        }
+        scaleTo(replicas);
+    }
+
+    private long countReady() {
+        return stage.staying().stream()
+                .filter(instance -> instance.status().readyToServe())
+                .count();
+    }
+}

@@ -1,0 +1,42 @@
+package io.reactorraft.simulation.deployment;
+
+import io.reactorraft.RaftConfig;
+import io.reactorraft.testkit.SimulatedWorld;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * What all instances of a run have in common.
+ *
+ * @param zones how many there are; 0: instances have none
+ * @param largestSkewMillis by how much a clock may be ahead or behind
+ */
+record Setup(long settleMillis, int maxVoters, int zones, long largestSkewMillis, RaftConfig config) {
+    /** A list may be as old as the settle time, less this. */
+    private static final long MARGIN_MILLIS = 5_000;
+
+    /** Most seeds settle sooner than the default of 40 s, since waiting costs events. Clocks differ by less than half of that time. */
+    static Setup any(SimulatedWorld world, boolean needsOldLists) {
+        long settle =
+                needsOldLists || world.percent(12) ? 40_000 : world.oneOf(List.of(7_000L, 7_000L, 10_000L, 18_000L));
+        return new Setup(
+                settle,
+                world.percent(80) ? 5 : 3,
+                world.oneOf(List.of(0, 0, 2, 3)),
+                world.percent(70) ? settle / 4 - 500 : 0,
+                RaftConfig.defaults()
+                        .withHeartbeatInterval(Duration.ofMillis(world.percent(25) ? 100 : 333))
+                        .withSnapshotEntries(world.oneOf(List.of(0, 0, 20)))
+                        .withKeepEntries(world.oneOf(List.of(2, 5_000)))
+                        .withLeaseReads(world.percent(15)));
+    }
+
+    long oldestListMillis() {
+        return settleMillis - MARGIN_MILLIS;
+    }
+
+    /** How many of so many healthy members have to vote. */
+    int votersOf(int members) {
+        return members >= maxVoters ? maxVoters : members >= 3 ? 3 : 1;
+    }
+}

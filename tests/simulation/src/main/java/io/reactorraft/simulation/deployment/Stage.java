@@ -1,0 +1,114 @@
+package io.reactorraft.simulation.deployment;
+
+import io.reactorraft.testkit.SimulatedWorld;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** The world of one run, with the instances that run in it. Time passes only in {@link #pass} and {@link #await}. */
+final class Stage {
+    private static final long LOOK_MILLIS = 200;
+
+    private final SimulatedWorld world;
+    private final Setup setup;
+    private final List<Instance> running = new ArrayList<>();
+    private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
+    private boolean hasListLied;
+
+    Stage(SimulatedWorld world, Setup setup) {
+        this.world = world;
+        this.setup = setup;
+    }
+
+    SimulatedWorld world() {
+        return world;
+    }
+
+    Setup setup() {
+        return setup;
+    }
+
+    void add(Instance instance) {
+        running.add(instance);
+    }
+
+    void remove(Instance instance) {
+        running.remove(instance);
+    }
+
+    /** Those whose process has not ended, the oldest first. */
+    List<Instance> running() {
+        return List.copyOf(running);
+    }
+
+    /** Those that run, and were not told to stop. */
+    List<Instance> staying() {
+        return running.stream().filter(instance -> !instance.isStopping()).toList();
+    }
+
+    /** So many of them, by chance. */
+    List<Instance> some(List<Instance> among, long count) {
+        List<Instance> left = new ArrayList<>(among);
+        List<Instance> chosen = new ArrayList<>();
+        while (chosen.size() < count && !left.isEmpty()) {
+            chosen.add(left.remove((int) world.between(0, left.size() - 1L)));
+        }
+        return chosen;
+    }
+
+    /** Whether a list has dropped an instance that runs. Two groups are allowed then. */
+    boolean hasListLied() {
+        return hasListLied;
+    }
+
+    void listHasLied(boolean hasLied) {
+        hasListLied = hasLied;
+    }
+
+    void count(Reached what) {
+        reached.merge(what, 1L, Long::sum);
+    }
+
+    Map<Reached, Long> reached() {
+        return reached;
+    }
+
+    static long nanos(long millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    /** A time of up to so many milliseconds. Short times are as likely as long ones, in orders of magnitude. */
+    long nanosUpTo(long millis) {
+        return world.between(0, nanos(millis) >> world.oneOf(List.of(0, 0, 0, 2, 4, 7, 10)));
+    }
+
+    void pass(long millis) {
+        passNanos(nanos(millis));
+    }
+
+    void passUpTo(long millis) {
+        passNanos(nanosUpTo(millis));
+    }
+
+    private void passNanos(long nanos) {
+        long limit = world.now() + nanos;
+        boolean goesOn = true;
+        while (goesOn) {
+            goesOn = world.step(limit);
+        }
+    }
+
+    /** Lets time pass until the condition holds. False if it does not hold in time. */
+    boolean await(long millis, BooleanSupplier condition) {
+        for (long waited = 0; !condition.getAsBoolean(); waited += LOOK_MILLIS) {
+            if (waited >= millis || world.hasEnded()) {
+                return false;
+            }
+            pass(LOOK_MILLIS);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,126 @@
+package io.reactorraft.simulation.deployment;
+
+import io.reactorraft.Applied;
+import io.reactorraft.Committed;
+import io.reactorraft.GroupBegan;
+import io.reactorraft.testkit.SimulatedWorld;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Checks the user's state. Replicas agree on every entry, and apply a command once. Within a group no answer is ever taken back. A new group
+ * lacks nothing that a running instance has applied.
+ */
+final class Writes {
+    private final SimulatedWorld world;
+    private final List<Line> lines = new ArrayList<>(List.of(new Line(0, null, 0, 0)));
+    private final Map<Place, Step> steps = new HashMap<>();
+    private final Map<String, Line> answered = new HashMap<>(); // by group, the longest state that a client knows of
+    private final Set<Long> applied = new HashSet<>();
+    private final Map<Long, Throwable> refused = new HashMap<>();
+    private long commands;
+
+    private record Place(long term, long index) {}
+
+    private record Step(Line before, long command, Line after) {}
+
+    Writes(SimulatedWorld world) {
+        this.world = world;
+    }
+
+    long nextCommand() {
+        return ++commands;
+    }
+
+    Line line(long number) {
+        return lines.get((int) number);
+    }
+
+    Line usesHalfRestored(String instance, String purpose) {
+        world.violation(instance + " uses a half restored state for " + purpose);
+        return line(0);
+    }
+
+    /** The state after this entry. */
+    Line applies(String instance, Line state, Committed<Long> entry) {
+        long command = entry.command();
+        Step step = steps.computeIfAbsent(new Place(entry.term(), entry.index()), place -> {
+            if (!applied.add(command)) {
+                world.violation(instance + " applies command " + command + " a second time");
+            } else if (refused.containsKey(command)) {
+                world.violation(instance + " applies command " + command + " after " + refused.get(command));
+            }
+            lines.add(new Line(lines.size(), state, command, entry.term()));
+            return new Step(state, command, line(lines.size() - 1L));
+        });
+        if (!step.before.equals(state) || step.command != command) {
+            world.violation("replicas differ: " + instance + " applies command " + command + " to " + state
+                    + ", where another has applied command " + step.command + " to " + step.before);
+        }
+        return step.after;
+    }
+
+    /** The client was told that the command is not applied, and never will be. */
+    void refused(String instance, long command, Throwable why) {
+        refused.put(command, why);
+        if (applied.contains(command)) {
+            world.violation(instance + " answers the applied command " + command + " with " + why);
+        }
+    }
+
+    void acknowledged(String instance, String group, long command, Applied<Long> result) {
+        Line state = line(result.result());
+        world.tell(instance, () -> "acknowledges " + state);
+        Step step = steps.get(new Place(result.term(), result.index()));
+        if (step == null || step.command != command || !step.after.equals(state)) {
+            world.violation(instance + " acknowledges command " + command + " with the result of another: " + result);
+        }
+        told(instance, group, state);
+    }
+
+    /** A linearizable read begins. What is returned takes the group that has answered, and the state. */
+    BiConsumer<String, Line> read(String instance) {
+        Map<String, Line> before = Map.copyOf(answered);
+        return (group, state) -> {
+            Line least = before.getOrDefault(group, line(0));
+            if (!state.includes(least)) {
+                world.violation("a write is lost: " + instance + " reads " + state + ", and clients know of " + least);
+            }
+            told(instance, group, state);
+        };
+    }
+
+    /** A client sees this state of the group. It may be an old one, and must not contradict any other. */
+    void told(String instance, String group, Line state) {
+        Line longest = answered.getOrDefault(group, line(0));
+        if (state.includes(longest)) {
+            answered.put(group, state);
+        } else if (!longest.includes(state)) {
+            world.violation(
+                    "a write is lost: " + instance + " answers with " + state + ", and clients know of " + longest);
+        }
+    }
+
+    /**
+     * An instance is the first to have caught up with a new group.
+     *
+     * @param survivors by instance, the whole states that the group must not lack
+     */
+    void began(GroupBegan group, Line state, Map<String, Line> survivors) {
+        answered.putIfAbsent(group.id(), state);
+        if (group.origin() == GroupBegan.Origin.EMPTY && state.hasCommandBefore(group.firstTerm())) {
+            world.violation("the group of " + group.id() + " is said to be empty, and has " + state);
+        }
+        survivors.forEach((instance, kept) -> {
+            if (kept.term() < group.firstTerm() && !state.includes(kept)) {
+                world.violation(
+                        "the group of " + group.id() + " begins with " + state + ", and " + instance + " has " + kept);
+            }
+        });
+    }
+}

@@ -1,0 +1,60 @@
+package io.reactorraft.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.simulation.deployment.DeploymentRun;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A group that looks after itself stays one group under its controller, and the simulation notices when it does not. */
+@Tag("campaign")
+class DeploymentTest {
+    private static final int PERCENT = Integer.getInteger("campaign.percent", 100);
+
+    private final StringWriter out = new StringWriter();
+
+    @Test
+    void nothingIsViolatedAndAllIsReached() {
+        int seeds = PERCENT < 100 ? Math.max(60, 6 * PERCENT) : 3_000;
+
+        assertThat(run("deployment", "--seeds", "1.." + seeds)).as("%s", out).isZero();
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    @Test
+    void aSeedGivesTheSameRunWhetherItIsToldOrNot() {
+        List<String> story = new ArrayList<>();
+
+        assertThat(DeploymentRun.run(5, story::add)).isEqualTo(DeploymentRun.run(5, null));
+        assertThat(story).anyMatch(line -> line.contains("list lies"));
+    }
+
+    @Test
+    void nothingGrowsWithTheInstancesThatHaveGone() {
+        int instances = Math.max(150, 5 * PERCENT);
+
+        assertThat(run("growth", "--instances", "" + instances)).as("%s", out).isZero();
+        assertThat(out.toString()).contains("after " + instances + ": 5 members");
+    }
+
+    /** Each bug has all classes loaded once more, so a short campaign tries one. */
+    @Test
+    void theWeakeningsOfTheBootstrapAreNoticed() {
+        List<String> bugs = PERCENT < 100 ? List.of("B03") : List.of("B01", "B02", "B03", "B04", "B05", "B06");
+        List<String> arguments = new ArrayList<>(List.of("bugs", "--no-control", "--seeds", "200"));
+        arguments.addAll(List.of("--patches", "seeded-bugs", "--sources", "../../reactor-raft/src/main/java"));
+        arguments.addAll(bugs);
+
+        assertThat(run(arguments.toArray(String[]::new))).as("%s", out).isZero();
+        bugs.forEach(bug ->
+                assertThat(out.toString()).containsPattern(bug + ": simulation deployment seed \\d+: .*two groups"));
+    }
+
+    private int run(String... arguments) {
+        return SimulationMain.execute(new PrintWriter(out, true), new PrintWriter(out, true), arguments);
+    }
+}

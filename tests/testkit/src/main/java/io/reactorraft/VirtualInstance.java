@@ -1,0 +1,109 @@
+package io.reactorraft;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.internal.discovery.InstanceServices;
+import io.reactorraft.internal.discovery.InstanceSettings;
+import io.reactorraft.internal.discovery.RenewingNode;
+import io.reactorraft.internal.discovery.Workspace;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.proto.GroupOrigin;
+import io.reactorraft.spi.LogStore;
+import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.spi.Tracing;
+import io.reactorraft.testkit.InMemorySnapshotStore;
+import io.reactorraft.testkit.SimulatedProcess;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Makes a node that finds its group by itself, with its whole runtime, in a {@link SimulatedProcess}. Programs use {@link
+ * RaftNode#builder(Discovery)}.
+ */
+public final class VirtualInstance {
+    private static final String GROUP = "default";
+
+    private VirtualInstance() {}
+
+    /** What {@link RaftNodeBuilder} would be told. */
+    public record Settings(
+            Discovery discovery,
+            Map<String, String> tags,
+            RaftConfig config,
+            Duration settle,
+            int maxVoters,
+            RaftMetrics metrics) {}
+
+    /** The node, not yet started. {@code logs} makes the log of each membership. */
+    public static <C, R> RaftNode<C, R> create(
+            SimulatedProcess process,
+            Settings settings,
+            StateMachine<C, R> stateMachine,
+            Map<String, StateMachine<?, ?>> parts,
+            Supplier<? extends LogStore> logs) {
+        return new RenewingNode<>(
+                new InstanceSettings(
+                        "simulated",
+                        GROUP,
+                        settings.discovery(),
+                        process.address(),
+                        null,
+                        settings.tags(),
+                        settings.config(),
+                        settings.settle(),
+                        settings.maxVoters(),
+                        false),
+                new InstanceServices(
+                        id -> process.newTransport(),
+                        id -> logs.get(),
+                        id -> new InMemorySnapshotStore(),
+                        new NoFiles(),
+                        settings.metrics(),
+                        Tracing.NONE),
+                new Machines<>(stateMachine, parts),
+                new NodeThreads(
+                        process.newThread(),
+                        process.newThread(),
+                        process.newThread(),
+                        process.newThread(),
+                        Disposables.never(),
+                        process.wallClock(),
+                        process::nanoTime,
+                        process.nextSeed()));
+    }
+
+    /** The id of the group whose snapshot this open log has. The API tells it only once the node has caught up. */
+    public static String groupOf(LogStore log) {
+        try {
+            return GroupOrigin.parseFrom(log.snapshotMark(GROUP).getGroup().getDataIds(0))
+                    .getFounder();
+        } catch (InvalidProtocolBufferException other) {
+            throw new IllegalStateException("the snapshot does not begin with the origin of its group", other);
+        }
+    }
+
+    /** Reads a state to its end, and names a file that it does not write. */
+    private static final class NoFiles implements Workspace {
+        @Override
+        public Mono<Path> create(String id) {
+            return Mono.just(Path.of("simulated", id));
+        }
+
+        @Override
+        public Mono<Void> remove(String id) {
+            return Mono.empty();
+        }
+
+        @Override
+        public Mono<String> save(String id, SortedMap<String, Flux<ByteBuffer>> states) {
+            return Flux.concat(states.values()).then(Mono.just(id + ".state"));
+        }
+    }
+}
