@@ -97,11 +97,18 @@ final class JobLeaderships {
                 .run(standing.name, grant -> lead(standing, grant.fence()))
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, LOOK_PAUSE)
                         .scheduler(workers.owner())
-                        .doBeforeRetry(retry -> LOG.warn(
-                                "This instance cannot stand for the leadership '{}', and tries again: {}",
-                                standing.name,
-                                retry.failure().getMessage())))
+                        .doBeforeRetry(retry -> warnOnce(standing, retry)))
                 .subscribe());
+    }
+
+    /** The cause may last for days, as an upgrade of the servers does. */
+    private static void warnOnce(Standing standing, Retry.RetrySignal retry) {
+        if (retry.totalRetries() == 0) {
+            LOG.warn(
+                    "This instance cannot stand for the leadership '{}', and keeps trying: {}",
+                    standing.name,
+                    retry.failure().getMessage());
+        }
     }
 
     private Flux<Answer> lead(Standing standing, long fence) {
