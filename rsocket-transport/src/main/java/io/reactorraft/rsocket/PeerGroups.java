@@ -1,6 +1,7 @@
 package io.reactorraft.rsocket;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.proto.HelloReply;
 import io.reactorraft.proto.Member;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Transport.Refusal;
@@ -180,8 +181,12 @@ final class PeerGroups {
         } else if (last == null || last.verdict() != refusal.verdict()) {
             verdictCame(groupId);
             before.last = refusal;
+            boolean isRemoval = refusal.verdict() == HelloReply.Verdict.REMOVED;
             lines.computeIfAbsent(
-                            new Line("'" + wiring.selfId() + "' cannot talk to '" + peerId + "'", ": " + line),
+                            new Line(
+                                    "'" + wiring.selfId() + "' cannot talk to '" + peerId + "'",
+                                    ": " + line,
+                                    isRemoval),
                             text -> new TreeSet<>())
                     .add(groupId);
         } else if (refusal.isNewsAfter(last)) {
@@ -200,7 +205,8 @@ final class PeerGroups {
                 " for "
                         + undecided.patience().toMillis() + " ms: " + line
                         + ". Nothing passes between them: look at the log of the one that is still starting, at its disk and its"
-                        + " state machine, and start it again if it does not get on");
+                        + " state machine, and start it again if it does not get on",
+                false);
     }
 
     private void warn(Line line, Set<String> groupIds) {
@@ -209,11 +215,16 @@ final class PeerGroups {
             return;
         }
         boolean isOfAll = wiring.groups().joined().size() == 1 || (named.size() > 1 && groupIds.containsAll(named));
-        LOG.warn(line.with(isOfAll ? "" : " in group " + quoted(groupIds)));
+        String text = line.with(isOfAll ? "" : " in group " + quoted(groupIds));
+        if (line.isRemoval()) {
+            LOG.info(text); // every orderly removal ends so, and a node that ends unasked warns of that itself
+        } else {
+            LOG.warn(text);
+        }
     }
 
     /** A warning with a gap for the groups that it concerns. */
-    private record Line(String before, String after) {
+    private record Line(String before, String after, boolean isRemoval) {
         String with(String groups) {
             return before + groups + after;
         }

@@ -1,11 +1,9 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.spi.StartRefusedException;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
@@ -23,8 +21,6 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -156,40 +152,8 @@ public final class TemporaryDirectories implements Workspace {
         }
     }
 
-    /** In the format of {@code SavedState}. Only the owner can read the file. */
     @Override
     public Mono<String> save(String id, SortedMap<String, Flux<ByteBuffer>> states) {
-        return Mono.fromCallable(() -> {
-                    Path file = Files.createTempFile(parent, PREFIX + "saved-" + id + "-", ".zip");
-                    try {
-                        write(file, states);
-                    } catch (IOException | RuntimeException failed) {
-                        Files.deleteIfExists(file);
-                        throw failed;
-                    }
-                    return file.toString();
-                })
-                .subscribeOn(Schedulers.boundedElastic());
-    }
-
-    private static void write(Path file, SortedMap<String, Flux<ByteBuffer>> states) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-                ZipOutputStream zip =
-                        new ZipOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)))) {
-            for (Map.Entry<String, Flux<ByteBuffer>> state : states.entrySet()) {
-                String folder = state.getKey().isEmpty() ? "application/" : "parts/" + state.getKey() + "/";
-                zip.putNextEntry(new ZipEntry(folder));
-                long number = 0;
-                for (ByteBuffer buffer : state.getValue().toIterable(1)) {
-                    byte[] bytes = new byte[buffer.remaining()];
-                    buffer.get(bytes);
-                    zip.putNextEntry(new ZipEntry(folder + number++));
-                    zip.write(bytes);
-                }
-            }
-            zip.finish();
-            zip.flush();
-            channel.force(true);
-        }
+        return StateArchive.write(parent, PREFIX + "saved-" + id + "-", states).map(Path::toString);
     }
 }

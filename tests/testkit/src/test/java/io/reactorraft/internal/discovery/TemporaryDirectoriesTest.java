@@ -63,6 +63,16 @@ class TemporaryDirectoriesTest {
     }
 
     @Test
+    void keepNoFileOfAStateThatFails() {
+        SortedMap<String, Flux<ByteBuffer>> states = new TreeMap<>(Map.of("", Flux.error(new IOException("broken"))));
+
+        assertThatThrownBy(
+                        () -> new TemporaryDirectories(parent).save(ID, states).block(LIMIT))
+                .hasMessageContaining("broken");
+        assertThat(parent).isEmptyDirectory();
+    }
+
+    @Test
     void holdASavedStateThatRestoresAStateMachine() {
         Words saved = new Words(1);
         IntStream.range(0, 12).forEach(word -> saved.words.add("word " + word));
