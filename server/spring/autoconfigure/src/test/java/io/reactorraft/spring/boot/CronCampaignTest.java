@@ -21,20 +21,21 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Cron jobs of every two seconds on three processes whose clocks differ by five seconds. First come rolling restarts alone, for a fifth of
  * {@code cron.seconds}. Then come restarts, kills, pauses and partitions, for that whole time. With zero seconds, there is one restart and
- * one kill. {@code cron.seed} repeats the choice of faults.
+ * one kill, and even that takes too long for a shortened campaign. {@code cron.seed} repeats the choice of faults.
  *
  * <p>The clocks need libfaketime: Debian's package of that name, or the file in the environment variable {@code LIBFAKETIME}.
  */
 @Tag("campaign")
+@DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
 class CronCampaignTest {
-    private static final int SECONDS =
-            Integer.getInteger("cron.seconds", Integer.getInteger("campaign.percent", 100) < 100 ? 0 : 600);
+    private static final int SECONDS = Integer.getInteger("cron.seconds", 600);
     private static final long SEED = Long.getLong("cron.seed", System.nanoTime());
     private static final List<String> IDS = List.of("n1", "n2", "n3");
     private static final List<String> CLOCKS = List.of("-2", "+0", "+3");

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -33,6 +34,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
+import reactor.test.publisher.PublisherProbe;
 
 /** Scheduled methods on one instance of a group that remembers them. */
 class RememberedJobsTest {
@@ -322,6 +324,68 @@ class RememberedJobsTest {
                     context.getBean(TestRaft.class).moveLeadershipTo("n2");
                     context.getBean(TestRaft.class).gainLeadership();
                     assertThat(next(seen).thread).isEqualTo("raft-job-daily.run");
+                });
+    }
+
+    class Stuck {
+        private final CompletableFuture<Void> mayEnd;
+
+        Stuck(CompletableFuture<Void> mayEnd) {
+            this.mayEnd = mayEnd;
+        }
+
+        @LeaderOnly("mail")
+        @Scheduled(fixedDelay = 1)
+        void run() {
+            seen.add(new Seen("stuck", CurrentFiring.get()));
+            mayEnd.join();
+        }
+
+        @LeaderOnly("mail")
+        Mono<Void> beside(Mono<Void> work) {
+            return work;
+        }
+    }
+
+    @Test
+    void aLostSessionCancelsOtherCallsOfTheNameAndTheJobGoesOnAfterItsMethod() {
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        JobApplication.withMemory()
+                .withPropertyValues("reactor-raft.coordination.session-time=5s")
+                .withBean("stuck", Stuck.class, () -> new Stuck(mayEnd))
+                .run(context -> {
+                    Firing first = next(seen).firing.orElseThrow();
+                    PublisherProbe<Void> work = PublisherProbe.of(Mono.never());
+                    CompletableFuture<Void> call =
+                            context.getBean(Stuck.class).beside(work.mono()).toFuture();
+                    work.assertWasSubscribed();
+
+                    context.getBean(Coordination.class)
+                            .admin()
+                            .freeLock("stuck.run (run)")
+                            .block(Soon.LIMIT);
+                    assertThat(call).succeedsWithin(Soon.LIMIT);
+                    Awaitility.await().atMost(Soon.LIMIT).until(work::wasCancelled);
+
+                    mayEnd.complete(null);
+                    assertThat(next(seen).firing.orElseThrow().fencingToken()).isGreaterThan(first.fencingToken());
+                });
+    }
+
+    @Test
+    void theJobsOfADestroyedBeanEndAndItsSuccessorHasThem() {
+        JobApplication.withMemory()
+                .withBean("slow", Slow.class, () -> new Slow(CompletableFuture.completedFuture(null)))
+                .run(context -> {
+                    next(seen);
+                    ((DefaultListableBeanFactory) context.getBeanFactory()).destroySingleton("slow");
+                    await(
+                            context,
+                            "slow.run",
+                            job -> Instant.now().minusMillis(500).isAfter(job.nextFiring()));
+                    seen.clear();
+                    context.getBean("slow");
+                    assertThat(next(seen).firing.map(Firing::job)).hasValue("slow.run");
                 });
     }
 

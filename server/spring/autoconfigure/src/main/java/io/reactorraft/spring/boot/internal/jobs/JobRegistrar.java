@@ -145,14 +145,18 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         jobs().start(job.method, spring, () -> job.timer.cancel(false));
     }
 
-    /** Ends the jobs of a bean that is destroyed. Spring passes the bean without its proxy. */
+    /** Spring passes the bean with its proxy or without. */
+    synchronized List<ScheduledMethod> jobsOf(Object bean) {
+        return byId.values().stream()
+                .map(Registered::method)
+                .filter(method -> bare(method.bean()) == bare(bean))
+                .toList();
+    }
+
+    /** Ends the jobs of a bean that is destroyed. */
     void forget(Object bean) {
-        List<ScheduledMethod> ended;
+        List<ScheduledMethod> ended = jobsOf(bean);
         synchronized (this) {
-            ended = byId.values().stream()
-                    .map(Registered::method)
-                    .filter(method -> bare(method.bean()) == bare(bean))
-                    .toList();
             ended.forEach(method -> byId.remove(method.job().id()));
         }
         ended.forEach(method -> method.destroyed().tryEmitEmpty());

@@ -105,6 +105,12 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
         return false;
     }
 
+    /** Spring 6 does not recognize a bean whose tasks it got from a proxy. */
+    @Override
+    public boolean requiresDestruction(Object bean) {
+        return super.requiresDestruction(bean) || !registrar.jobsOf(bean).isEmpty();
+    }
+
     @Override
     public void postProcessBeforeDestruction(Object bean, String beanName) {
         registrar.forget(bean);

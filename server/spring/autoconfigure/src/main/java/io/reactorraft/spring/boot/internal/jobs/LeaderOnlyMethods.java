@@ -4,6 +4,7 @@ import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -72,6 +73,20 @@ final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
             found.remove("");
         }
         return found;
+    }
+
+    /** The methods of the class whose annotation asks for something that only a remembered job has. */
+    List<Method> withJobOptionsIn(Class<?> type) {
+        return !areIn(type)
+                ? List.of()
+                : markedIn(type).stream()
+                        .filter(method -> hasJobOptions(annotationOf(method, type)))
+                        .toList();
+    }
+
+    private static boolean hasJobOptions(@Nullable LeaderOnly marked) {
+        return marked != null
+                && (!marked.jobId().isEmpty() || !marked.maxLateness().isEmpty() || marked.repeats() != 0);
     }
 
     /** The name that the method gives, or else its class. Empty: the leadership of the group. */

@@ -2,9 +2,12 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.RaftLeadership;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.AopInfrastructureBean;
@@ -25,6 +28,7 @@ import org.springframework.util.ClassUtils;
  */
 public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements SmartInitializingSingleton {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyProcessor.class);
     private static final long serialVersionUID = 1;
     private static final boolean HAS_MOCKITO =
             ClassUtils.isPresent("org.mockito.Mockito", LeaderOnlyProcessor.class.getClassLoader());
@@ -116,11 +120,21 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         Class<?> type = AutoProxyUtils.determineTargetClass(all, name);
         if (type != null) {
             requireNames(type);
+            methods.withJobOptionsIn(type).forEach(method -> warnWithoutMemory(all, method));
         }
         Object made =
                 type != null && methods.areIn(type) && all.containsSingleton(name) ? all.getSingleton(name) : null;
         if (made != null && !(made instanceof FactoryBean)) {
             requireGuard(made, name);
+        }
+    }
+
+    private static void warnWithoutMemory(ConfigurableListableBeanFactory all, Method method) {
+        if (all.getBeanNamesForType(SchedulingTakeover.class, true, false).length == 0) {
+            LOG.warn(
+                    "jobId, maxLateness and repeats have no effect on {}, since the group remembers no jobs. Set"
+                            + " reactor-raft.jobs.memory=true",
+                    method);
         }
     }
 
