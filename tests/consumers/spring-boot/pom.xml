@@ -35,11 +35,6 @@
     </dependency>
 
     <dependency>
-      <groupId>io.reactorraft</groupId>
-      <artifactId>reactor-raft-coordination</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
       <scope>test</scope>
@@ -99,4 +94,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- An application that depends on the coordination itself, as it had to before the starter brought the library. -->
+    <profile>
+      <id>declared</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.reactorraft</groupId>
+          <artifactId>reactor-raft-coordination</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
