@@ -12,6 +12,7 @@ import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.proto.StateSource;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -27,6 +28,9 @@ import reactor.core.scheduler.Scheduler;
  * ones.
  */
 final class FirstSnapshot {
+
+    /** Earlier groups that a group remembers. An instance may miss a short-lived group, and its older state is not lost for that. */
+    static final int MAX_SOURCES = 8;
 
     private final Instance instance;
     private final @Nullable AppliedView survivor;
@@ -53,7 +57,10 @@ final class FirstSnapshot {
                         .anyMatch(other -> other.getStateVersion() != own.getStateVersion()
                                 || !other.getPartsList().equals(own.getPartsList())));
         if (survivor != null) {
-            begun.setSource(Origins.of(survivor.roster()).getFounder()).setSourceIndex(survivor.index());
+            GroupOrigin before = Origins.of(survivor.roster());
+            begun.addSources(
+                    StateSource.newBuilder().setFounder(before.getFounder()).setIndex(survivor.index()));
+            before.getSourcesList().stream().limit(MAX_SOURCES - 1).forEach(begun::addSources);
         }
         this.origin = begun.build();
     }

@@ -85,7 +85,8 @@ final class KeptMachines {
     private static boolean isPartOf(GroupOrigin group, AppliedView state) {
         String own = Origins.of(state.roster()).getFounder();
         return group.getFounder().equals(own)
-                || (group.getSource().equals(own) && group.getSourceIndex() >= state.index());
+                || group.getSourcesList().stream()
+                        .anyMatch(source -> source.getFounder().equals(own) && source.getIndex() >= state.index());
     }
 
     private String saved(String file) {

@@ -214,7 +214,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         return new GroupBegan(
                 Instant.ofEpochMilli(origin.getTimeMillis()),
                 origin.getFirstTerm(),
-                origin.getSource().isEmpty() ? GroupBegan.Origin.EMPTY : GroupBegan.Origin.SURVIVOR,
+                origin.getSourcesCount() == 0 ? GroupBegan.Origin.EMPTY : GroupBegan.Origin.SURVIVOR,
                 origin.getFounder(),
                 origin.getFounder().equals(ownId));
     }

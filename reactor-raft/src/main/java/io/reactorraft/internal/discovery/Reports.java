@@ -85,7 +85,8 @@ final class Reports {
     void twoGroups(String id, String outcome) {
         Alarm now = new Alarm(
                 Alarm.Kind.TWO_GROUPS,
-                "has met a second group, so a running instance was missing from the list or was waived. " + outcome);
+                "has met a second group. " + outcome
+                        + ". Check whether the list has dropped a running instance, or one was waived");
         if (!twoGroups().equals(Optional.of(now))) {
             LOG.error("{} {}", instance.logPrefix(id), now.message());
         }

@@ -188,6 +188,34 @@ class RenewingNodeTest {
     }
 
     @Test
+    void savesNothingIfItHasMissedAGroupThatCarriedItsStateOn() {
+        assertThat(savedAfterMissing(FirstSnapshot.MAX_SOURCES - 1)).isEmpty();
+        assertThat(savedAfterMissing(FirstSnapshot.MAX_SOURCES)).hasSize(1);
+    }
+
+    /** What an instance saves that is away while its group and so many later ones lose their only voter. */
+    private static List<String> savedAfterMissing(int groups) {
+        Deployment pods = new Deployment();
+        Pod voter = pods.bootstrap(1).get(0);
+        Pod away = pods.start();
+        pods.awaitGroup(List.of(voter, away));
+        pods.isolate(away);
+        pods.listed.remove(away.address);
+        for (int lost = 0; lost <= groups; lost++) {
+            Pod next = pods.start();
+            pods.awaitGroup(List.of(voter, next));
+            voter.delete();
+            pods.until(next::leads);
+            voter = next;
+        }
+
+        pods.listed.add(away.address);
+        pods.heal();
+        pods.until(() -> away.groups.size() == 2);
+        return away.group().status().savedStates();
+    }
+
+    @Test
     void savesItsStateAndYieldsToAYoungerGroup() {
         List<Pod> older = pods.bootstrap(3);
         pods.await(pods.leader().node.propose("of the older"));
