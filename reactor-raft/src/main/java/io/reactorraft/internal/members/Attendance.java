@@ -1,5 +1,6 @@
 package io.reactorraft.internal.members;
 
+import io.reactorraft.proto.Member.Stage;
 import io.reactorraft.Member;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
@@ -108,9 +109,16 @@ final class Attendance {
                 || (member.health() == Health.SILENT && silenceNanos(member.id()) >= GIVEN_UP.toNanos());
     }
 
-    /** Whether the members have had time to answer. A new leader has heard from nobody at first. */
+    /**
+     * Whether the members have had time to answer. A new leader has heard from nobody at first, and would leave the group with fewer voters
+     * than it can have. A voter that stops cannot wait long, nor can the jobs of a leader that leaves.
+     */
     boolean isComplete(List<Candidate> members) {
-        return nowNanos - listensSinceNanos >= timeoutNanos / 2
+        boolean isUrgent = members.stream()
+                .anyMatch(member -> member.id().equals(selfId)
+                        ? member.stage() != Stage.STAYS
+                        : member.votes() && member.stage() == Stage.STOPS);
+        return nowNanos - listensSinceNanos >= (isUrgent ? timeoutNanos / 2 : QUIET_TIMEOUTS * timeoutNanos)
                 || members.stream().allMatch(member -> member.health() == Health.CAUGHT_UP);
     }
 

@@ -1,5 +1,7 @@
 package io.reactorraft.micrometer;
 
+import org.junit.jupiter.api.Timeout;
+import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -39,6 +41,7 @@ import reactor.core.scheduler.Schedulers;
  * and runs only if its property is set: {@code -Dreplaced.instances=500}, {@code -Didle.instances=30}.
  */
 @Tag("campaign")
+@Timeout(value = 12, unit = TimeUnit.HOURS) // each step has a limit of its own
 class ReplacedInstancesTest {
     private static final int REPLACED = Integer.getInteger("replaced.instances", 0);
     private static final Path FILE_DESCRIPTORS = Path.of("/proc/self/fd");

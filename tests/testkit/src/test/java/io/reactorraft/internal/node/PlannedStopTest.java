@@ -54,6 +54,22 @@ class PlannedStopTest {
     }
 
     @Test
+    void aNewLeaderWaitsForASlowLearnerInsteadOfVotingAlone() {
+        SeatedNodes group = new SeatedNodes(4);
+        Instance leaving = group.leader();
+        Instance slow = group.learners().get(0);
+        group.network.lose(message -> message.getFrom().equals(slow.id()) && !leaving.leads());
+
+        Told.of(leaving.parts.members().giveUpVote());
+        group.await(ofSeconds(1), () -> !leaving.leads());
+        group.pass(ofSeconds(1));
+        assertThat(group.voters()).hasSize(3);
+
+        group.network.lose(message -> false);
+        group.await(ofSeconds(1), slow::votes);
+    }
+
+    @Test
     void stopsInAnyOrderLoseNoAcknowledgedWriteWhileOneInstanceStays() {
         for (int seed = 0; seed < 12; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

@@ -1,5 +1,7 @@
 package io.reactorraft.examples.leadership.kubernetes;
 
+import org.junit.jupiter.api.Timeout;
+import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link Campaign} in namespaces of its own. It reaches no network there, and all its processes end with it. */
 @Tag("campaign")
+@Timeout(value = 12, unit = TimeUnit.HOURS) // each step has a limit of its own
 class KubernetesCampaignTest {
     private static final List<String> PROGRAMS = List.of(
             "etcd", "kube-apiserver", "kube-controller-manager", "kubectl", "openssl", "ip", "unshare", "mount");
