@@ -157,6 +157,9 @@ final class ReadOnly {
 
     /** Answers all that a quorum of the configuration in force has confirmed by now. */
     void confirm() {
+        if (acknowledged.size() > tracker.progress().size()) { // a leader may outlive many members
+            acknowledged.keySet().retainAll(tracker.progress().keySet());
+        }
         if (unconfirmed.isEmpty()) {
             return;
         }

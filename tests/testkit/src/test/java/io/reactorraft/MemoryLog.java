@@ -31,6 +31,7 @@ public final class MemoryLog implements LogStore, LogView {
     private final Scheduler scheduler;
     private final String nodeId;
     private String directory = "first disk";
+    private @Nullable ByteString dataId;
     private InMemoryDisk disk = new InMemoryDisk();
     private InMemoryLogStore store = openedOn(disk);
     private @Nullable HardState claimed;
@@ -59,6 +60,11 @@ public final class MemoryLog implements LogStore, LogView {
         InMemoryLogStore opened = new InMemoryLogStore(disk);
         opened.open(Path.of("log"), "any", "any").subscribe();
         return opened;
+    }
+
+    /** The data directory has this id, instead of a readable one. */
+    public void dataId(ByteString id) {
+        dataId = id;
     }
 
     /** Where snapshots lie, too. */
@@ -227,8 +233,8 @@ public final class MemoryLog implements LogStore, LogView {
     public Mono<Owner> open(Path anywhere, String clusterId, String node) {
         closed = false;
         outstanding = 0;
-        return opening.then(
-                Mono.just(new Owner(clusterId, nodeId, ByteString.copyFromUtf8(directory + " of " + nodeId))));
+        return opening.then(Mono.just(new Owner(
+                clusterId, nodeId, dataId != null ? dataId : ByteString.copyFromUtf8(directory + " of " + nodeId))));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.reactorraft.internal.members;
 
-import io.reactorraft.proto.Member.Stage;
 import io.reactorraft.Member;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
@@ -11,6 +10,7 @@ import io.reactorraft.internal.members.Seats.Candidate;
 import io.reactorraft.internal.members.Seats.Health;
 import io.reactorraft.internal.peers.GoneMembers;
 import io.reactorraft.internal.peers.PeerWatch;
+import io.reactorraft.proto.Member.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,5 @@
 package io.reactorraft.micrometer;
 
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -24,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -165,8 +165,12 @@ class ReplacedInstancesTest {
     private void awaitCalm() {
         await("the running instances as members", () -> {
             Set<String> ids = ids();
-            return running.stream().map(each -> each.node().membership().members()).allMatch(members ->
-                    members.stream().map(Member::id).collect(Collectors.toSet()).equals(ids)
+            return running.stream()
+                    .map(each -> each.node().membership().members())
+                    .allMatch(members -> members.stream()
+                                    .map(Member::id)
+                                    .collect(Collectors.toSet())
+                                    .equals(ids)
                             && members.stream().filter(each -> !each.learner()).count() == 5);
         });
     }
@@ -193,7 +197,9 @@ class ReplacedInstancesTest {
         for (int i = 0; i < COLLECTIONS; i++) {
             Mono.delay(Duration.ofSeconds(1)).block(); // also until each peer has been probed and measured
             ManagementFactory.getMemoryMXBean().gc();
-            heapBytes = Math.min(heapBytes, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+            heapBytes = Math.min(
+                    heapBytes,
+                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
         }
         return new Footprint(
                 heapBytes,

@@ -15,6 +15,7 @@ import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.RaftMetrics;
@@ -58,6 +59,8 @@ final class SeatedNodes {
             this.self = self;
             this.journal = new Journal(self.id());
             this.log = new MemoryLog(time, self.id());
+            // The first id in the roster is read as the group's origin.
+            log.dataId(GroupOrigin.newBuilder().setFounder(self.id()).build().toByteString());
             NodeSettings settings = new NodeSettings(
                     "simulated",
                     "default",

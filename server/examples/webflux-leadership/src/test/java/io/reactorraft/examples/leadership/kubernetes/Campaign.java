@@ -68,7 +68,7 @@ final class Campaign {
         repeat("scaling", plan.scalings(), round -> List.of(1, 3, 5, 2, 3).forEach(this::scaleInOrder));
         repeat("kill", plan.kills(), round -> killTheLeader());
         repeat("lost majority", plan.lostMajorities(), round -> loseMajority(round % 2 == 1));
-        repeat("deletion", plan.deletions(), round -> deleteEverything(round % 2 == 1));
+        repeat("deletion", plan.deletions(), round -> deleteEverything(round % 2 == 0));
         Ledger all = Ledger.read(ledger);
         all.violations().forEach(findings::problem);
         Findings.say(traffic.requests() + " web requests; runs: "
