@@ -59,7 +59,10 @@ final class Calls {
 
     private <T> Mono<T> limited(Call call, Mono<T> tries, BooleanSupplier admitted) {
         return tries.timeout(timeout, Mono.error(() -> late(call, admitted.getAsBoolean())), loop)
-                .onErrorMap(call::conclude);
+                .onErrorMap(call::conclude)
+                // RSocket sends a request only on demand, and the time runs already. So this asks for the answer at once.
+                .flatMapMany(Mono::just)
+                .singleOrEmpty();
     }
 
     private Throwable late(Call call, boolean admitted) {

@@ -97,7 +97,7 @@ final class ClientTls {
         };
     }
 
-    /** {@link Dialler} compares the certificate with the host, more strictly than Java would. */
+    /** {@link Dialler} compares the certificate with the host, since Netty does so only from 4.2 on, and less strictly. */
     private static SslContextBuilder builder() {
         return SslContextBuilder.forClient().sslProvider(SslProvider.JDK).protocols(PROTOCOLS);
     }

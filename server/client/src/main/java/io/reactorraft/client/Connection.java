@@ -1,5 +1,6 @@
 package io.reactorraft.client;
 
+import java.util.function.UnaryOperator;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -48,7 +49,7 @@ final class Connection {
     private final ServerAddress address;
     private final InetSocketAddress target;
     private final Supplier<@Nullable String> token;
-    private final Supplier<@Nullable Throwable> wireError;
+    private final UnaryOperator<Throwable> cause;
     private final Map<String, Metadata> metadata = new ConcurrentHashMap<>(); // by route
     private final AtomicInteger requests = new AtomicInteger();
     private volatile boolean closed;
@@ -61,19 +62,19 @@ final class Connection {
      * Takes the socket over.
      *
      * @param token is asked for each request, so a renewed token needs no new connection
-     * @param wireError why the connection broke, if that is known
+     * @param cause tells why the connection broke, given the error of RSocket
      */
     Connection(
             RSocket socket,
             ServerAddress address,
             InetSocketAddress target,
             Supplier<@Nullable String> token,
-            Supplier<@Nullable Throwable> wireError) {
+            UnaryOperator<Throwable> cause) {
         this.socket = socket;
         this.address = address;
         this.target = target;
         this.token = token;
-        this.wireError = wireError;
+        this.cause = cause;
     }
 
     ServerAddress address() {
@@ -178,9 +179,8 @@ final class Connection {
     }
 
     private Failure explained(Throwable error) {
-        Throwable broken = wireError.get();
         boolean isAnswer = error instanceof RejectedException || error instanceof ApplicationErrorException;
-        return failure(broken == null || isAnswer ? error : broken);
+        return failure(isAnswer ? error : cause.apply(error));
     }
 
     /** Puts an error of RSocket or of the network into words. */

@@ -83,7 +83,7 @@ final class Dialler implements Network {
         WireErrors errors = new WireErrors(secrets.usesTls());
         return secrets.read()
                 .then(connector.connect(() -> open(address, target, errors)))
-                .map(socket -> new Connection(socket, address, target, secrets::token, errors::first))
+                .map(socket -> new Connection(socket, address, target, secrets::token, errors::explain))
                 .onErrorMap(Connection::failure)
                 .contextWrite(Connection.QUIET);
     }

@@ -1,5 +1,7 @@
 package io.reactorraft.client;
 
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.Consistency;
@@ -110,18 +112,24 @@ final class RemoteKeys<V> implements Keys<V> {
         return pages(prefix, revision);
     }
 
-    /** Holds the page that the subscriber reads, and the next page. */
+    /** Fetches a page when the subscriber has taken all of the page before. */
     private Flux<KeyValue<V>> pages(String prefix, @Nullable Long revision) {
-        return Mono.defer(() -> page(requirePrefix(prefix), null, revision))
-                .expand(page -> {
-                    List<Document> entries = page.objects("entries");
-                    return page.isTrue("more")
-                            ? page(prefix, entries.get(entries.size() - 1).text("key"), page.number("revision"))
-                            : Mono.empty();
+        return Flux.defer(() -> {
+                    AtomicReference<@Nullable Mono<Document>> next =
+                            new AtomicReference<>(page(requirePrefix(prefix), null, revision));
+                    return Mono.defer(() -> Objects.requireNonNull(next.get()))
+                            .doOnNext(page -> next.set(pageAfter(prefix, page)))
+                            .flatMapMany(page -> Flux.fromIterable(page.objects("entries")))
+                            .repeat(() -> next.get() != null);
                 })
-                .hide()
-                .concatMap(page -> Flux.fromIterable(page.objects("entries")), 0)
                 .map(this::entry);
+    }
+
+    private @Nullable Mono<Document> pageAfter(String prefix, Document page) {
+        List<Document> entries = page.objects("entries");
+        return page.isTrue("more")
+                ? page(prefix, entries.get(entries.size() - 1).text("key"), page.number("revision"))
+                : null;
     }
 
     private Mono<Document> page(String prefix, @Nullable String after, @Nullable Long revision) {

@@ -1,5 +1,6 @@
 package io.reactorraft.client;
 
+import io.rsocket.exceptions.ConnectionErrorException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -13,17 +14,24 @@ final class WireErrors extends ChannelInboundHandlerAdapter {
     private static final int HTTP = 'H' << 8 | 'T';
 
     private final boolean usesTls;
-    private boolean seen;
+    private volatile boolean seen;
     private volatile @Nullable Throwable first;
 
     WireErrors(boolean usesTls) {
         this.usesTls = usesTls;
     }
 
-    /** Null: nothing has failed on the wire. On any thread. */
-    @Nullable
-    Throwable first() {
-        return first;
+    /** The cause of an error that RSocket has reported, as far as the wire tells. On any thread. */
+    Throwable explain(Throwable reported) {
+        Throwable broken = first;
+        if (broken instanceof Failure) {
+            return broken;
+        }
+        if (!seen && !usesTls && !(reported instanceof ConnectionErrorException)) { // the error of missed keepalives
+            // A server with TLS does just this.
+            return Failure.lost("the server closed the connection without an answer, and the client has TLS switched off");
+        }
+        return broken == null || reported instanceof Failure ? reported : broken;
     }
 
     @Override
@@ -49,15 +57,5 @@ final class WireErrors extends ChannelInboundHandlerAdapter {
 
     private static boolean isHttp(ByteBuf bytes) {
         return bytes.readableBytes() >= Short.BYTES && bytes.getUnsignedShort(bytes.readerIndex()) == HTTP;
-    }
-
-    /** A server with TLS does just this to a client without TLS. */
-    @Override
-    public void channelInactive(ChannelHandlerContext context) {
-        if (!seen && first == null && !usesTls) {
-            first = Failure.lost(
-                    "the server closed the connection without an answer, and the client has TLS switched off");
-        }
-        context.fireChannelInactive();
     }
 }

@@ -34,6 +34,7 @@ final class VirtualGroup implements Group {
     private final List<Committed<Command>> log = new ArrayList<>();
     private final Sinks.Empty<Void> ready = Sinks.empty();
     private Supplier<Mono<Void>> lastWork = Mono::empty;
+    private Supplier<Mono<Void>> cancelWork = Mono::empty;
     private @Nullable RaftException outage;
     private boolean lags;
     private boolean cancelsAreSlow;
@@ -87,6 +88,19 @@ final class VirtualGroup implements Group {
 
     Mono<Void> lastWork() {
         return Mono.defer(lastWork);
+    }
+
+    /** The node gives its group up. Completes when the node may search for the next group. */
+    Mono<Void> endMembership() {
+        loseMajority();
+        return Mono.defer(cancelWork);
+    }
+
+    /** The next group begins from the state of this member. */
+    void beginAnew() {
+        newest.begunAnew(Rules.LATEST_VERSION);
+        replica.begunAnew(Rules.LATEST_VERSION);
+        mend();
     }
 
     /** The state of the leader. */
@@ -180,6 +194,11 @@ final class VirtualGroup implements Group {
     @Override
     public void beforeStop(Supplier<Mono<Void>> work) {
         lastWork = work;
+    }
+
+    @Override
+    public void onMembershipEnd(Supplier<Mono<Void>> work) {
+        cancelWork = work;
     }
 
     @Override

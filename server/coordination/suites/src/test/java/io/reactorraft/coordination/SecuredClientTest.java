@@ -51,7 +51,7 @@ class SecuredClientTest {
         files = directory;
         Issued root = CertificateAuthority.create("test", DAY);
         CertificateAuthority authority = new CertificateAuthority(root.certificate(), root.key());
-        Issued server = authority.issue("server", List.of(Servers.HOST), DAY);
+        Issued server = authority.issue("localhost", List.of(Servers.HOST), DAY);
         Issued client = authority.issue("orders", List.of("orders"), DAY);
         write("client.pem", client.certificatePem());
         write("client-key.pem", client.keyPem());
@@ -113,10 +113,15 @@ class SecuredClientTest {
         assertRejected(put(trusting().token(() -> READER)), "lacks a right");
         assertRejected(put(trusting().tokenFile(files.resolve("missing"))), "there is no token file");
         assertRejected(put(servers.client().tls()), "no authority that we trust");
+        assertRejected(client(trusting()).coordination().lock("stock").hold(Mono.just(1)), "token");
+    }
+
+    /** Java would let the common name stand for the host. */
+    @Test
+    void aCertificateMustHaveTheHostAmongItsAlternativeNames() {
         assertRejected(
                 put(RaftClient.builder("localhost:" + servers.port("s1")).trust(files.resolve("ca.pem"))),
                 "its certificate is not for localhost");
-        assertRejected(client(trusting()).coordination().lock("stock").hold(Mono.just(1)), "token");
     }
 
     @Test

@@ -1,0 +1,70 @@
+package io.reactorraft.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Settings as people type and save them. */
+class SettingsTest {
+
+    @Test
+    void addressesMayHaveBlanksCommasAndRepeats() {
+        assertThat(RaftClient.builder(" raft-1:9001 ,\u00A0[::1]:9002,", "\uFEFFraft-1:9001").settings().addresses())
+                .map(ServerAddress::toString)
+                .containsExactly("raft-1:9001", "[::1]:9002");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "http://raft-1:8001|leave out http://",
+                "raft-1|add the port",
+                "::1:9001|in brackets",
+                "${RAFT}:9001|nothing was filled in",
+                "raft-1:70000|a port of 1 to 65535",
+                ",|at least one server"
+            })
+    void aWrongAddressIsExplained(String address, String advice) {
+        assertThatThrownBy(() -> RaftClient.builder(address)).hasMessageContaining(advice);
+    }
+
+    @Test
+    void aShortSessionShortensTheSilence() {
+        RaftClientBuilder builder = RaftClient.builder("raft-1:9001");
+
+        assertThat(builder.settings().silenceTimeout()).hasSeconds(3);
+        assertThat(builder.sessionTime(Duration.ofSeconds(5)).settings().silenceTimeout())
+                .hasSeconds(1);
+        assertThatThrownBy(() -> builder.sessionTime(Duration.ofSeconds(4))).hasMessageContaining("5 s to 10 min");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,''", "UTF-8,\uFEFF", "UTF-16LE,''", "UTF-16LE,\uFEFF", "UTF-16BE,''", "UTF-16BE,\uFEFF"})
+    void aTokenFileMayBeSavedByAnyEditor(String charset, String mark, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("token"), mark + " \"secret\"\u200B \r\nsecond line", Charset.forName(charset));
+
+        assertThat(ClientToken.of(file).make()).isEqualTo("secret");
+    }
+
+    @Test
+    void aWrongTokenFileIsExplainedWithoutItsText(@TempDir Path directory) throws IOException {
+        Path ofTheServer = Files.writeString(directory.resolve("tokens"), "secret write orders\n");
+        Path large = Files.write(directory.resolve("large"), new byte[ClientToken.MAX_FILE_BYTES + 1]);
+
+        assertThatThrownBy(ClientToken.of(ofTheServer)::make)
+                .hasMessageContaining("no spaces")
+                .hasMessageNotContaining("secret");
+        assertThatThrownBy(ClientToken.of(large)::make).hasMessageContaining("more than 8192 bytes");
+    }
+}

@@ -1,0 +1,132 @@
+package io.reactorraft.client;
+
+import static io.reactorraft.client.ScriptedCluster.failure;
+import static io.reactorraft.client.ScriptedCluster.refuse;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.Codec;
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.backend.MapStore;
+import io.reactorraft.coordination.store.SortedTree;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.test.StepVerifier;
+
+/** Watches go on where they were, and ranges fetch what their subscriber needs. */
+class StreamsTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final ScriptedCluster cluster = new ScriptedCluster();
+    private final RaftClient client = cluster.client("s1:1");
+    private final Keys<String> keys = client.keys(Codec.utf8());
+
+    private static String put(long revision) {
+        return "{'event':'put','key':'maps/default/m/k%d','value':'eA==','revision':%d}".formatted(revision, revision);
+    }
+
+    private List<Long> starts() {
+        return cluster.sent("watch").stream()
+                .map(sent -> sent.data().numberOr("from", 0))
+                .toList();
+    }
+
+    @Test
+    void aWatchResumesAfterItsLastChangeBookmarkOrLag() {
+        cluster.on(
+                "watch",
+                List.of(
+                        Flux.just("{'event':'bookmark','revision':10}").concatWith(refuse("not-ready")),
+                        Flux.just(put(12)).concatWith(refuse("unauthenticated")),
+                        Flux.just("{'event':'lagged','resume':20}"),
+                        Flux.just(put(21)).concatWith(Flux.never())));
+        CompletableFuture<List<Long>> seen =
+                keys.watch("").map(Change::revision).collectList().toFuture();
+
+        cluster.pass(SECOND);
+        client.close().subscribe();
+
+        assertThat(starts()).containsExactly(0L, 11L, 13L, 20L);
+        assertThat(seen).isCompletedWithValue(List.of(12L, 21L));
+    }
+
+    @Test
+    void aSlowSubscriberMissesNothingWhenTheServerDies() {
+        cluster.on("watch", sent -> Flux.range((int) sent.data().number("from"), 100).map(StreamsTest::put));
+
+        StepVerifier.create(keys.watch("", 1).map(Change::revision), 2)
+                .expectNext(1L, 2L)
+                .then(() -> cluster.server("s1").kill())
+                .then(() -> cluster.pass(Duration.ofMinutes(1)))
+                .thenRequest(2)
+                .expectNext(3L, 4L)
+                .thenCancel()
+                .verify(PATIENCE);
+
+        assertThat(starts()).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void aWatchFailsRatherThanSkipForgottenChanges() {
+        cluster.on("watch", List.of(refuse("compacted")));
+
+        assertThat(failure(keys.watch("", 1).then().toFuture())).isInstanceOf(RevisionUnavailableException.class);
+    }
+
+    @Test
+    void aMapIsReadAnewWhenItsChangesAreForgotten() {
+        String empty = "{'revision':1,'entries':[]}";
+        String later = "{'revision':50,'entries':[" + put(40) + "]}";
+        cluster.on("kv.range", sent -> Flux.just(cluster.sent("watch").isEmpty() ? empty : later));
+        cluster.on("watch", List.of(refuse("compacted"), Flux.just(put(51)).concatWith(Flux.never())));
+        Connections connections = new Connections(cluster, ServerAddress.parseAll(List.of("s1:1")), SECOND);
+        Calls calls = new Calls(
+                connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster.loop(), SECOND);
+        MapStore maps = new RemoteMaps(calls, new Writes(calls, cluster.loop()), cluster.loop(), new Namespace("default"));
+        List<Integer> sizes = new ArrayList<>();
+
+        maps.follow("m\0").map(SortedTree::size).subscribe(sizes::add);
+        cluster.pass(SECOND);
+
+        assertThat(sizes).endsWith(1, 2);
+        assertThat(starts()).containsExactly(2L, 51L);
+    }
+
+    @Test
+    void aRangeWaitsForItsSubscriberAndKeepsItsRevisionOnAnotherServer() {
+        cluster.on("kv.range", sent -> {
+            int first = 2 * cluster.sent("kv.range").size();
+            return Flux.just("{'revision':77,'more':true,'entries':[%s,%s]}".formatted(put(first), put(first + 1)));
+        });
+
+        StepVerifier.create(keys.range("maps/").map(KeyValue::revision), 1)
+                .expectNext(2L)
+                .then(() -> cluster.pass(Duration.ofMinutes(1)))
+                .then(() -> assertThat(cluster.sent("kv.range")).hasSize(1))
+                .then(() -> cluster.server("s1").kill())
+                .thenRequest(5)
+                .expectNext(3L, 4L, 5L, 6L, 7L)
+                .thenCancel()
+                .verify(PATIENCE);
+
+        ScriptedCluster.Sent third = cluster.sent("kv.range").get(2);
+        assertThat(cluster.sent("kv.range")).hasSizeLessThanOrEqualTo(4);
+        assertThat(third.server()).isNotEqualTo("s1");
+        assertThat(third.data().number("revision")).isEqualTo(77);
+        assertThat(third.data().text("after")).endsWith("k5");
+    }
+
+    @Test
+    void whatAnEarlierReleaseLacksIsNamed() {
+        cluster.server("s1").isEarlierRelease = true;
+
+        assertThat(failure(keys.range("").then().toFuture()))
+                .isInstanceOf(RaftException.Rejected.class)
+                .hasMessageContainingAll("s1:1", "ranges", "upgrade the servers");
+        assertThat(client.leadership().next().toFuture()).isCompletedWithValue(new ClusterLeadership("test", 5, "s1"));
+    }
+}

@@ -1,0 +1,225 @@
+package io.reactorraft.client;
+
+import static io.reactorraft.client.ScriptedCluster.failure;
+import static io.reactorraft.client.ScriptedCluster.refuse;
+import static io.reactorraft.client.ScriptedCluster.unknown;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import reactor.test.StepVerifier;
+import io.reactorraft.Codec;
+import io.reactorraft.RaftException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** A write keeps its mark through all its tries, and its error says whether it may have been applied. */
+class WritesTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Flux<String> DONE = Flux.just("{'revision':9}");
+
+    private final ScriptedCluster cluster = new ScriptedCluster();
+    private final RaftClient client = cluster.client("s1:1");
+    private final Keys<String> keys = client.keys(Codec.utf8());
+
+    private CompletableFuture<Long> put() {
+        return keys.put("key", "value").toFuture();
+    }
+
+    /** Writer, number and settled of each try. */
+    private List<String> marks() {
+        return cluster.sent("kv.put").stream()
+                .map(ScriptedCluster.Sent::data)
+                .map(data -> data.number("writer") + "/" + data.number("number") + "/" + data.number("settled"))
+                .toList();
+    }
+
+    @Test
+    void aWriteWhoseServerDiesGoesToAnotherWithItsNumber() {
+        cluster.on("kv.put", List.of(Flux.never(), DONE));
+        CompletableFuture<Long> put = put();
+
+        cluster.server("s1").kill();
+        cluster.pass(Duration.ofMillis(10));
+
+        assertThat(put).isCompletedWithValue(9L);
+        assertThat(marks()).containsExactly("1/1/0", "1/1/0");
+    }
+
+    @Test
+    void onlyAnsweredAndCancelledNumbersAreSettled() {
+        cluster.on("kv.put", List.of(DONE, Flux.never(), DONE));
+        assertThat(put()).isCompleted();
+        CompletableFuture<Long> slow = put();
+        assertThat(put()).isCompleted();
+
+        slow.cancel(true);
+
+        assertThat(put()).isCompleted();
+        assertThat(marks()).containsExactly("1/1/0", "1/2/1", "1/3/1", "1/4/3");
+    }
+
+    @Test
+    void writesWaitWhileAnOldWriteKeepsTheWindowFull() {
+        cluster.on("kv.put", List.of(DONE.delaySubscription(SECOND, cluster.loop()), DONE));
+        List<CompletableFuture<Long>> puts = Stream.generate(this::put).limit(5).toList();
+        assertThat(marks()).hasSize(4);
+
+        cluster.pass(SECOND.multipliedBy(2));
+
+        assertThat(puts.get(4)).isCompleted();
+        assertThat(marks()).endsWith("1/5/4");
+    }
+
+    @Test
+    void theAnswerWaitsForASubscriberWithoutDemand() {
+        cluster.on("kv.put", List.of(DONE));
+
+        StepVerifier.create(keys.put("key", "value"), 0)
+                .then(() -> cluster.pass(TIMEOUT.multipliedBy(2)))
+                .thenRequest(1)
+                .expectNext(9L)
+                .expectComplete()
+                .verify(Duration.ofSeconds(30));
+    }
+
+    @Test
+    void aWriteThatWasRefusedUntilTheEndHasNoUnknownOutcome() {
+        cluster.on("kv.put", List.of(refuse("no-leader")));
+        CompletableFuture<Long> put = put();
+
+        cluster.pass(TIMEOUT);
+
+        assertThat(failure(put)).isInstanceOf(RaftException.NotLeader.class).hasMessage("it is no-leader");
+    }
+
+    @Test
+    void aWriteThatReachedNoServerNamesEachAddress() {
+        cluster.server("s1").kill();
+        CompletableFuture<Long> put = put();
+
+        cluster.pass(TIMEOUT);
+
+        assertThat(failure(put))
+                .isInstanceOf(RaftException.NotLeader.class)
+                .hasMessage("no server could be reached within 10000 ms: s1:1: connection refused");
+    }
+
+    @Test
+    void aWriteThatOnlyWaitedForItsWriterHasNoUnknownOutcome() {
+        cluster.on("writer.open", List.of(unknown(), Flux.never()));
+        CompletableFuture<Long> put = put();
+
+        cluster.pass(TIMEOUT);
+
+        assertThat(failure(put)).isInstanceOf(RaftException.NotLeader.class);
+    }
+
+    @Test
+    void aWriteWithoutAnAnswerHasAnUnknownOutcome() {
+        cluster.on("kv.put", List.of(Flux.never()));
+        CompletableFuture<Long> put = put();
+
+        cluster.pass(TIMEOUT);
+
+        assertThat(failure(put)).isInstanceOf(RaftException.OutcomeUnknown.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no-leader", "overloaded", "quota", "writer-ended"})
+    void noRefusalUndoesAnUnknownOutcome(String refusal) {
+        cluster.on("kv.put", List.of(unknown(), refuse(refusal)));
+        CompletableFuture<Long> put = put();
+
+        cluster.pass(TIMEOUT);
+
+        assertThat(failure(put)).isInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(marks()).containsOnly("1/1/0");
+    }
+
+    @Test
+    void aFailedConditionIsTheAnswerAlsoAfterAnUnknownOutcome() {
+        cluster.on("kv.put", List.of(unknown(), refuse("precondition")));
+        CompletableFuture<Written> put = keys.putIf("key", "value", 3).toFuture();
+
+        cluster.pass(SECOND);
+
+        assertThat(put).isCompletedWithValue(new Written(false, 7));
+    }
+
+    @Test
+    void aWriteThatCannotHaveBeenAppliedTakesANewWriter() {
+        cluster.on("kv.put", List.of(refuse("writer-ended"), DONE));
+        CompletableFuture<Long> put = put();
+
+        cluster.pass(SECOND);
+
+        assertThat(put).isCompleted();
+        assertThat(marks()).containsExactly("1/1/0", "2/1/0");
+    }
+
+    @Test
+    void untilTheServersAreUpgradedAWriteKeepsOneIdempotencyKey() {
+        cluster.server("s1").isEarlierRelease = true;
+        cluster.on("kv.put", List.of(unknown(), DONE));
+        assertThat(put()).isNotDone();
+        cluster.pass(SECOND);
+        assertThat(put()).isCompleted();
+        List<UUID> used = cluster.sent("kv.put").stream()
+                .map(sent -> UUID.fromString(sent.data().text("idempotencyKey")))
+                .toList();
+        assertThat(used.get(0)).isEqualTo(used.get(1)).isNotEqualTo(used.get(2));
+        assertThat(used).allMatch(key -> key.version() == 7 && key.variant() == 2);
+
+        cluster.server("s1").isEarlierRelease = false;
+        cluster.pass(Writes.ASK_AGAIN);
+        assertThat(put()).isCompleted();
+        assertThat(put()).isCompleted();
+
+        assertThat(cluster.sent("kv.put").get(4).data().number("number")).isOne();
+    }
+
+    @Test
+    void closingEndsTheWriterAndAllRequests() {
+        cluster.on("kv.put", List.of(Flux.never()));
+        CompletableFuture<Long> underWay = put();
+
+        assertThat(client.close().toFuture()).isCompleted();
+        cluster.pass(SECOND);
+
+        assertThat(cluster.sent("writer.close")).hasSize(1);
+        assertThat(failure(underWay)).isInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(failure(put())).isInstanceOf(RaftException.Stopped.class);
+        assertThat(cluster.server("s1").openConnections()).isZero();
+    }
+
+    @Test
+    void closingWaitsOnlySoLongForServersThatAreGone() {
+        cluster.on("kv.put", List.of(DONE));
+        assertThat(put()).isCompleted();
+        cluster.servers().forEach(ScriptedCluster.Server::kill);
+
+        CompletableFuture<Void> closed = client.close().toFuture();
+        cluster.pass(WiredClient.CLOSE_GRACE);
+
+        assertThat(closed).isCompleted();
+    }
+
+    @Test
+    void aRequestForARunIsNotRepeatedOnceItMayHaveTakenEffect() {
+        Call call = new Call(Call.Effect.UNREPEATABLE);
+        Failure lost = Failure.lost("the connection was closed");
+        assertThat(call.survives(Failure.unreachable("connection refused"))).isTrue();
+
+        call.sending(Mono.error(lost)).onErrorComplete().subscribe();
+
+        assertThat(call.survives(lost)).isFalse();
+    }
+}
