@@ -60,7 +60,8 @@ final class Calls {
     private <T> Mono<T> limited(Call call, Mono<T> tries, BooleanSupplier admitted) {
         return tries.timeout(timeout, Mono.error(() -> late(call, admitted.getAsBoolean())), loop)
                 .onErrorMap(call::conclude)
-                // RSocket sends a request only on demand, and the time runs already. So this asks for the answer at once.
+                // RSocket sends a request only on demand, and the time runs already. So this asks for the answer at
+                // once.
                 .flatMapMany(Mono::just)
                 .singleOrEmpty();
     }

@@ -1,7 +1,5 @@
 package io.reactorraft.client;
 
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.Consistency;
@@ -11,6 +9,8 @@ import io.reactorraft.coordination.store.Key;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;

@@ -69,9 +69,17 @@ final class Search {
                 .subscribe());
     }
 
-    /** Goes through the addresses once, and takes another server only if it passes the test. */
+    /**
+     * Goes through the addresses once, and takes another server only if it passes the test. Does nothing during such a round, and for a
+     * pause after it: without a majority, every failed request would dial a server.
+     */
     void betterThan(Connection replaced, List<ServerAddress> addresses, Function<Connection, Mono<Void>> test) {
-        rounds.update(round(addresses, replaced, test).subscribe());
+        Disposable running = rounds.get();
+        if (running == null || running.isDisposed()) {
+            rounds.update(round(addresses, replaced, test)
+                    .then(Mono.delay(STAGGER.multipliedBy(LONGEST_PAUSE), loop))
+                    .subscribe());
+        }
     }
 
     /** Begins no further attempt. */

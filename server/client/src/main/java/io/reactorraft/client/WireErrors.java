@@ -1,9 +1,9 @@
 package io.reactorraft.client;
 
-import io.rsocket.exceptions.ConnectionErrorException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.rsocket.exceptions.ConnectionErrorException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,8 @@ final class WireErrors extends ChannelInboundHandlerAdapter {
         }
         if (!seen && !usesTls && !(reported instanceof ConnectionErrorException)) { // the error of missed keepalives
             // A server with TLS does just this.
-            return Failure.lost("the server closed the connection without an answer, and the client has TLS switched off");
+            return Failure.lost(
+                    "the server closed the connection without an answer, and the client has TLS switched off");
         }
         return broken == null || reported instanceof Failure ? reported : broken;
     }

@@ -42,7 +42,9 @@ class ConnectionsTest {
 
         assertThat(ready).isCompleted();
         cluster.pass(Search.GREETING_TIMEOUT);
-        assertThat(cluster.servers()).map(ScriptedCluster.Server::openConnections).containsExactly(0L, 0L, 1L);
+        assertThat(cluster.servers())
+                .map(ScriptedCluster.Server::openConnections)
+                .containsExactly(0L, 0L, 1L);
     }
 
     @Test
@@ -69,7 +71,9 @@ class ConnectionsTest {
         cluster.pass(SILENCE.plus(SECOND));
 
         assertThat(client.status().server()).isEqualTo("s3:1");
-        assertThat(cluster.servers()).map(ScriptedCluster.Server::openConnections).containsExactly(0L, 0L, 1L);
+        assertThat(cluster.servers())
+                .map(ScriptedCluster.Server::openConnections)
+                .containsExactly(0L, 0L, 1L);
     }
 
     @Test
@@ -91,6 +95,17 @@ class ConnectionsTest {
 
         assertThat(client.status().connects()).isOne();
         assertThat(client.status().lastFailure()).isEqualTo("s1:1: it is no-leader");
+    }
+
+    @Test
+    void requestsThatFailDoNotEachDialAServer() {
+        RaftClient client = connectedTo("s1:1");
+        cluster.servers().forEach(server -> server.isCutOff = true);
+
+        client.keys(Codec.utf8()).get("key").onErrorComplete().subscribe();
+        cluster.pass(SECOND);
+
+        assertThat(cluster.server("s2").connections()).isBetween(1, 2);
     }
 
     @Test

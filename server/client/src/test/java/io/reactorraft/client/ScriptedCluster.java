@@ -68,6 +68,10 @@ final class ScriptedCluster implements Network {
             List.copyOf(sockets).forEach(Socket::dispose);
         }
 
+        int connections() {
+            return sockets.size();
+        }
+
         long openConnections() {
             return sockets.stream().filter(socket -> !socket.isDisposed()).count();
         }
@@ -85,16 +89,21 @@ final class ScriptedCluster implements Network {
             if (isCutOff) {
                 return refuse("no-leader");
             }
-            if (request.data.findText("key").filter(key -> key.endsWith("/probe")).isPresent()) {
+            if (request.data
+                    .findText("key")
+                    .filter(key -> key.endsWith("/probe"))
+                    .isPresent()) {
                 return refuse("not-found");
             }
             sent.add(request);
-            return Objects.requireNonNull(routes.get(request.route), request.route).apply(request);
+            return Objects.requireNonNull(routes.get(request.route), request.route)
+                    .apply(request);
         }
 
         private String view() {
             String members = servers.keySet().stream()
-                    .map(each -> "{'id':'%s','rsocket':%s}".formatted(each, isEarlierRelease ? null : "'" + each + ":1'"))
+                    .map(each ->
+                            "{'id':'%s','rsocket':%s}".formatted(each, isEarlierRelease ? null : "'" + each + ":1'"))
                     .collect(Collectors.joining(","));
             return "{'clusterId':'%s','id':'%s','term':%d,'leader':'%s','members':[%s]}"
                     .formatted(clusterId, id, term, leader, members);
@@ -158,7 +167,8 @@ final class ScriptedCluster implements Network {
     }
 
     private static String problem(String type) {
-        return "{\"type\":\"urn:reactor-raft:problem:%s\",\"detail\":\"it is %s\",\"revision\":7}".formatted(type, type);
+        return "{\"type\":\"urn:reactor-raft:problem:%s\",\"detail\":\"it is %s\",\"revision\":7}"
+                .formatted(type, type);
     }
 
     /** Answers are JSON with single quotes. */

@@ -18,7 +18,9 @@ class SettingsTest {
 
     @Test
     void addressesMayHaveBlanksCommasAndRepeats() {
-        assertThat(RaftClient.builder(" raft-1:9001 ,\u00A0[::1]:9002,", "\uFEFFraft-1:9001").settings().addresses())
+        assertThat(RaftClient.builder(" raft-1:9001 ,\u00A0[::1]:9002,", "\uFEFFraft-1:9001")
+                        .settings()
+                        .addresses())
                 .map(ServerAddress::toString)
                 .containsExactly("raft-1:9001", "[::1]:9002");
     }

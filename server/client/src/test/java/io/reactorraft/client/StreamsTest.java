@@ -56,7 +56,9 @@ class StreamsTest {
 
     @Test
     void aSlowSubscriberMissesNothingWhenTheServerDies() {
-        cluster.on("watch", sent -> Flux.range((int) sent.data().number("from"), 100).map(StreamsTest::put));
+        cluster.on(
+                "watch",
+                sent -> Flux.range((int) sent.data().number("from"), 100).map(StreamsTest::put));
 
         StepVerifier.create(keys.watch("", 1).map(Change::revision), 2)
                 .expectNext(1L, 2L)
@@ -86,7 +88,8 @@ class StreamsTest {
         Connections connections = new Connections(cluster, ServerAddress.parseAll(List.of("s1:1")), SECOND);
         Calls calls = new Calls(
                 connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster.loop(), SECOND);
-        MapStore maps = new RemoteMaps(calls, new Writes(calls, cluster.loop()), cluster.loop(), new Namespace("default"));
+        MapStore maps =
+                new RemoteMaps(calls, new Writes(calls, cluster.loop()), cluster.loop(), new Namespace("default"));
         List<Integer> sizes = new ArrayList<>();
 
         maps.follow("m\0").map(SortedTree::size).subscribe(sizes::add);

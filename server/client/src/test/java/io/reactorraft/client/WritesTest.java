@@ -5,7 +5,6 @@ import static io.reactorraft.client.ScriptedCluster.refuse;
 import static io.reactorraft.client.ScriptedCluster.unknown;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import reactor.test.StepVerifier;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 /** A write keeps its mark through all its tries, and its error says whether it may have been applied. */
 class WritesTest {

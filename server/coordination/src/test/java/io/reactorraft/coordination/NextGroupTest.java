@@ -47,7 +47,11 @@ class NextGroupTest {
 
     @Test
     void theNodeAlsoWaitsForWorkThatLostItsSessionBefore() {
-        group.runningProcess().lock("stock").hold(Mono.never()).onErrorComplete().subscribe();
+        group.runningProcess()
+                .lock("stock")
+                .hold(Mono.never())
+                .onErrorComplete()
+                .subscribe();
         group.pass(MOMENT);
         group.slowCancels(true);
         group.loseMajority();
@@ -85,7 +89,8 @@ class NextGroupTest {
 
     @Test
     void aSessionThatTheFormerGroupWasOpeningGrantsNothing() {
-        CompletableFuture<Grant> granted = group.process().lock("stock").hold(Mono::just).toFuture();
+        CompletableFuture<Grant> granted =
+                group.process().lock("stock").hold(Mono::just).toFuture();
         group.becomeReady();
         group.pass(VirtualGroup.COMMIT.dividedBy(2));
 
@@ -105,9 +110,11 @@ class NextGroupTest {
         group.takeElsewhere("stock");
         List<Long> fences = new ArrayList<>();
         raft.leadership("feed").whileLeader(grant -> Mono.just(grant.fence())).subscribe(fences::add);
-        CompletableFuture<String> waiter = raft.lock("stock").hold(Mono.just("sold")).toFuture();
+        CompletableFuture<String> waiter =
+                raft.lock("stock").hold(Mono.just("sold")).toFuture();
         SharedMap<Long> limits = raft.map("limits", Codec.int64());
-        CompletableFuture<?> watch = limits.watch().filter(map -> map.containsKey("orders")).next().toFuture();
+        CompletableFuture<?> watch =
+                limits.watch().filter(map -> map.containsKey("orders")).next().toFuture();
         group.pass(MOMENT);
 
         group.endMembership().subscribe();
@@ -147,7 +154,8 @@ class NextGroupTest {
         }
 
         assertThat(logged.list)
-                .filteredOn(line -> line.getThreadName().equals(Thread.currentThread().getName()))
+                .filteredOn(line ->
+                        line.getThreadName().equals(Thread.currentThread().getName()))
                 .map(line -> line.getLevel() + " " + line.getFormattedMessage().replaceAll("[,:].*", ""))
                 .containsExactly(
                         "INFO one has the leadership 'logged'",

@@ -36,8 +36,8 @@ class SessionFeedsTest {
                 .then(() -> LongStream.rangeClosed(0, SessionFeeds.MAX_WAITING)
                         .forEach(number -> feeds.granted(new HeldNames.Request(1, number), number)))
                 .thenRequest(Long.MAX_VALUE)
-.expectNextCount(SessionFeeds.MAX_WAITING)
-.expectErrorMatches(Exceptions::isOverflow)
+                .expectNextCount(SessionFeeds.MAX_WAITING)
+                .expectErrorMatches(Exceptions::isOverflow)
                 .verify(PATIENCE);
     }
 }

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.FileSystemUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -71,9 +72,13 @@ final class Servers {
         return shared;
     }
 
+    /** The shared servers run until the process ends. Their logs are large, since segments are preallocated. */
     private static Path newDirectory() {
         try {
-            return Files.createTempDirectory(Files.createDirectories(Path.of("target", "servers")), "cluster");
+            Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "cluster");
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(() -> FileSystemUtils.deleteRecursively(directory.toFile())));
+            return directory;
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

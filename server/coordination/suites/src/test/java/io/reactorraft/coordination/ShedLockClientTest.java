@@ -10,11 +10,9 @@ import java.util.Optional;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** ShedLock's own tests of a lock provider, through the client. The starter's {@code ShedLockTest} runs them embedded. */
-@Isolated
 class ShedLockClientTest extends AbstractExtensibleLockProviderIntegrationTest {
     private static final Form FORM = Clients.shared();
     private static final RaftLockProvider PROVIDER = provider();
