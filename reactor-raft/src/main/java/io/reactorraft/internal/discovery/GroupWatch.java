@@ -143,7 +143,7 @@ final class GroupWatch {
                     : new Farewell(
                             "has heard from no leader for " + JOIN_PATIENCE.toSeconds() + " s while it joined", null);
         }
-        records.readiness().noLeader(false);
+        records.readiness().noLeader();
         return member.groupMembers().hasLostItsMajority()
                 ? new Farewell("gives its group up, because a majority of the voters is gone", null)
                 : null;

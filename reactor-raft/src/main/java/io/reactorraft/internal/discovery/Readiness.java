@@ -10,7 +10,7 @@ import java.time.Duration;
  */
 final class Readiness {
 
-    /** An election, or the first slow connections of a process, must not pass for a group without a leader. */
+    /** An election, the first slow connections of a process, or an old list that lacks all members must not pass for the absence of a leader. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final int PATIENT_ROUNDS = 3;
@@ -27,19 +27,15 @@ final class Readiness {
         this.listing = listing;
     }
 
-    /**
-     * A round has found no leader.
-     *
-     * @param isCertain whether all listed instances have answered that they have no group
-     */
-    void noLeader(boolean isCertain) {
+    /** A round has found no leader. */
+    void noLeader() {
         long now = instance.nanoTime();
         if (leaderlessRounds == 0) {
             leaderlessNanos = now;
         }
         leaderlessRounds = Math.min(PATIENT_ROUNDS, leaderlessRounds + 1);
         boolean isLong = leaderlessRounds == PATIENT_ROUNDS && now - leaderlessNanos >= PATIENCE.toNanos();
-        if (listing.wasListed() && (isCertain || isLong)) {
+        if (listing.wasListed() && isLong) {
             hasNobodyToFollow = true;
         }
     }

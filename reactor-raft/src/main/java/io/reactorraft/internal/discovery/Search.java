@@ -7,6 +7,8 @@ import io.reactorraft.proto.SearchNote;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +23,15 @@ final class Search {
 
     static final Duration PAUSE = Duration.ofSeconds(1);
 
+    /** Members that have called, and are asked in the next round. One is enough to join their group. */
+    private static final int MAX_CALLERS = 3;
+
     private final Instance instance;
     private final InstanceRecords records;
     private final String id;
     private final BootstrapRule rule;
     private final Supplier<SearchNote> own;
+    private final Set<String> callers = new TreeSet<>();
     private boolean hasDecided;
 
     /** What ends a search. */
@@ -64,9 +70,27 @@ final class Search {
         rule.beginRound(own.get(), instance.nanoTime());
         return listing.lookUp()
                 .doOnTerminate(() -> records.reports().lookedUp(id))
-                .flatMap(list -> questions
-                        .ask(listing.others(list), own.get())
+                .flatMap(list -> ask(questions, listing.others(list))
                         .mapNotNull(answers -> decide(listing.namesThisInstance(list), answers)));
+    }
+
+    /** An old list may lack every member. So members that have called are asked, too, and their answers count if they have a group. */
+    private Mono<List<Answer>> ask(Questions questions, List<String> listed) {
+        List<String> all =
+                Stream.concat(listed.stream(), callers.stream()).distinct().toList();
+        callers.clear();
+        return questions
+                .ask(all, own.get())
+                .map(answers -> answers.stream()
+                        .filter(each -> each.group() != null || listed.contains(each.address()))
+                        .toList());
+    }
+
+    /** Another instance has asked this one. */
+    void askedBy(SearchNote asker) {
+        if (asker.getPhase() == SearchNote.Phase.MEMBER && callers.size() < MAX_CALLERS) {
+            callers.add(asker.getAddress());
+        }
     }
 
     private @Nullable Decision decide(boolean isListed, List<Answer> all) {
@@ -80,11 +104,7 @@ final class Search {
         if (decision != null) {
             records.readiness().leaderFound();
         } else {
-            records.readiness()
-                    .noLeader(isListed
-                            && all.stream()
-                                    .allMatch(each ->
-                                            each.is(SearchNote.Phase.NOT_YET) || each.is(SearchNote.Phase.SEARCHES)));
+            records.readiness().noLeader();
             List<Answer> answers = all.stream()
                     .filter(each -> !records.waivers().excuses(each))
                     .toList();

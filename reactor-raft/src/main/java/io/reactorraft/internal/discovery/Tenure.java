@@ -239,6 +239,7 @@ final class Tenure<C, R> {
     private SearchNote answer(SearchNote asker) {
         SearchNote own = note();
         Objects.requireNonNull(rule).asked(own, asker);
+        Objects.requireNonNull(search).askedBy(asker);
         if (!own.getHasLeader()) {
             records.waivers().hear(asker);
         }
@@ -250,6 +251,7 @@ final class Tenure<C, R> {
         boolean isBarred = records.listing().wasOverdue() && owner.highestTerm() == 0;
         SearchNote.Builder note = SearchNote.newBuilder()
                 .setPhase(toldPhase())
+                .setAddress(Objects.requireNonNull(records.listing().address()))
                 .setRank(records.machines().rank().setId(id).setBarred(isBarred))
                 .setTerm(owner.highestTerm())
                 .setStateVersion(program.stateVersion())

@@ -67,6 +67,18 @@ class BootstrapTest {
     }
 
     @Test
+    void whoseOldListLacksAllMembersJoinTheMemberThatCallsBeforeTheyAreReady() {
+        pods.await(pods.bootstrap(1).get(0).node.propose("kept"));
+        Pod newcomer = pods.add(1);
+        newcomer.list = () -> Mono.just(Set.of(newcomer.address));
+
+        pods.start(newcomer);
+        pods.until(() -> newcomer.group().status().readyToServe());
+
+        assertThat(newcomer.state.words).containsExactly("kept");
+    }
+
+    @Test
     void waitForASilentAddressUntilAnyOfThemIsToldNotTo() {
         pods.listed.add("10.9.9.9:7001");
         List<Pod> all = List.of(pods.start(), pods.start());
