@@ -29,9 +29,10 @@ public class RaftLockRegistryAutoConfiguration {
     RoleLeaderships raftRoleLeaderships(
             IntegrationProperties properties,
             ObjectProvider<Coordination> coordination,
-            Instance instance,
+            ObjectProvider<Instance> instance,
             ApplicationEventPublisher events) {
         return new RoleLeaderships(
-                properties.roles(), role -> new RoleLeadership(role, instance, coordination.getObject(), events));
+                properties.roles(),
+                role -> new RoleLeadership(role, () -> instance.getObject().id(), coordination.getObject(), events));
     }
 }

@@ -1,13 +1,13 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.jobs.JobLeadership;
 import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,11 +32,12 @@ final class RoleLeadership implements Context {
             isWithdrawing; // then the endpoints have stopped, and their thread must not wait for itself
     private @Nullable Boolean told; // whether it leads, as the listeners know it; null: they know nothing
 
-    RoleLeadership(String role, Instance instance, Coordination coordination, ApplicationEventPublisher events) {
+    RoleLeadership(
+            String role, Supplier<String> instance, Coordination coordination, ApplicationEventPublisher events) {
         this.role = role;
         this.events = events;
         this.listeners = Executors.newSingleThreadExecutor(OwnThreads.named("raft-role-" + role));
-        this.leadership = new JobLeadership(role, coordination.leadership(role), instance::id, this::changed);
+        this.leadership = new JobLeadership(role, coordination.leadership(role), instance, this::changed);
     }
 
     /** The leadership is given back when this returns, so a loss waits until the endpoints have stopped. */
