@@ -3,6 +3,7 @@ package io.reactorraft.testkit;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
@@ -79,7 +80,7 @@ final class VirtualScheduler implements Scheduler {
         public Disposable schedule(Runnable task) {
             Task queued = accept(task);
             inOrder.add(queued);
-            happenAfter(dice.below(MAX_HOP_NANOS) + dice.below(lagNanos), this::runFirst);
+            happenAfter(dice.below(MAX_HOP_NANOS) + dice.below(lagNanos), null);
             return queued;
         }
 
@@ -89,21 +90,8 @@ final class VirtualScheduler implements Scheduler {
                 return schedule(task);
             }
             Task later = accept(task);
-            wake(process.realDelay(unit.toNanos(delay)) + dice.below(lagNanos), later);
+            happenAfter(process.realDelay(unit.toNanos(delay)) + dice.below(lagNanos), later);
             return later;
-        }
-
-        /** A timer does not count the time for which the process is suspended. */
-        private void wake(long nanos, Task task) {
-            long dueNanos = time.now() + nanos - process.suspendedNanos();
-            happenAfter(nanos, () -> {
-                long left = dueNanos + process.suspendedNanos() - time.now();
-                if (left > 0) {
-                    wake(left, task);
-                } else {
-                    task.run();
-                }
-            });
         }
 
         @Override
@@ -136,20 +124,35 @@ final class VirtualScheduler implements Scheduler {
             }
         }
 
-        private void happenAfter(long nanos, Runnable task) {
-            time.after(nanos, () -> happen(task));
+        /** Runs a timer, or else the first task in order, once the process can. A timer does not count a suspension of the process. */
+        private final class Turn implements Runnable {
+            private final @Nullable Task timer;
+            private final long dueNanos;
+
+            Turn(@Nullable Task timer, long nanos) {
+                this.timer = timer;
+                this.dueNanos = time.now() + nanos - process.suspendedNanos();
+            }
+
+            @Override
+            public void run() {
+                if (process.dead()) {
+                    return;
+                }
+                long early = timer == null ? 0 : dueNanos + process.suspendedNanos() - time.now();
+                long wait = Math.max(process.stoppedForNanos(), early);
+                if (wait > 0) {
+                    time.after(wait, this);
+                } else if (timer == null) {
+                    runFirst();
+                } else {
+                    timer.run();
+                }
+            }
         }
 
-        private void happen(Runnable task) {
-            long stopped = process.stoppedForNanos();
-            if (process.dead()) {
-                return;
-            }
-            if (stopped > 0) {
-                happenAfter(stopped, task);
-            } else {
-                task.run();
-            }
+        private void happenAfter(long nanos, @Nullable Task timer) {
+            time.after(nanos, new Turn(timer, nanos));
         }
 
         @Override

@@ -57,8 +57,7 @@ final class Faults {
         List<Instance> lost = stage.some(voters, voters.size() / 2 + 1);
         if (world.percent(25)) {
             lost.forEach(controller::vanish);
-            recovery.expectExplanation(
-                    stage.staying(), lost, GIVE_UP_MILLIS + stage.setup().settleMillis());
+            waitForTheDead(lost, GIVE_UP_MILLIS + stage.setup().settleMillis());
         } else {
             crash(lost);
         }
@@ -87,7 +86,22 @@ final class Faults {
         } else {
             all.forEach(controller::vanish);
             controller.scaleTo(controller.replicas());
-            recovery.expectExplanation(stage.staying(), all, 2 * stage.setup().settleMillis());
+            waitForTheDead(all, 2 * stage.setup().settleMillis());
+        }
+    }
+
+    /** The others have to say for whom they wait. Sometimes an operator then tells one of them to go on without these addresses. */
+    private void waitForTheDead(List<Instance> dead, long millis) {
+        List<Instance> waiting = stage.staying();
+        recovery.expectExplanation(waiting, dead, millis);
+        if (!waiting.isEmpty() && world.percent(50)) {
+            Instance told = world.oneOf(waiting);
+            stage.await(
+                    millis,
+                    () -> dead.stream().allMatch(each -> told.status().listed().contains(each.address())));
+            dead.forEach(each -> told.bootstrapWithout(each.address()));
+            recovery.expectLeader();
+            stage.count(Reached.BOOTSTRAP_WITHOUT_A_LISTED_ADDRESS);
         }
     }
 

@@ -29,6 +29,11 @@ public final class Growth {
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(30);
     private static final long REST_MILLIS = 90_000;
 
+    /** Each field counts with the least of so many samples, so that a wait for the lock is not taken for a leak. */
+    private static final int SAMPLES = 12;
+
+    private static final long SAMPLE_MILLIS = 7_300;
+
     private final SimulatedWorld world;
     private final Stage stage;
     private final Controller controller;
@@ -128,13 +133,13 @@ public final class Growth {
         List<Size> sizes = new ArrayList<>();
         staying.forEach((instance, meters) -> {
             recovery.succeed("a snapshot", instance.node()::snapshot);
-            Size least = sizeOf(instance, meters);
-            for (int i = 0; i < 5; i++) {
-                stage.pass(1_300);
-                Size now = sizeOf(instance, meters);
-                least = now.allObjects() < least.allObjects() ? now : least;
+            Size size = sizeOf(instance, meters);
+            for (int i = 0; i < SAMPLES; i++) {
+                stage.pass(SAMPLE_MILLIS);
+                Map<String, Integer> later = sizeOf(instance, meters).objects;
+                size.objects.replaceAll((field, count) -> Math.min(count, later.getOrDefault(field, 0)));
             }
-            sizes.add(least);
+            sizes.add(size);
         });
         return world.hasEnded() ? List.of() : sizes;
     }

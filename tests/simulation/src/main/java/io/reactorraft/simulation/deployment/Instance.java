@@ -135,6 +135,13 @@ final class Instance {
         });
     }
 
+    /** An operator says that no member runs at this address. */
+    void bootstrapWithout(String address) {
+        world.tell(name, () -> "is told to bootstrap without " + address);
+        managed.bootstrapWithout(address)
+                .subscribe(nothing -> {}, refusal -> world.violation(name + " does not stop waiting: " + refusal));
+    }
+
     /** Ends the process, and its machine too if that {@code vanishes}. */
     void end(boolean vanishes) {
         world.tell(name, () -> vanishes ? "vanishes" : "ends");

@@ -38,7 +38,17 @@ final class Recovery {
     }
 
     void afterFaults() {
-        within(stage.setup().oldestListMillis() + stage.setup().settleMillis() + AFTER_FAULTS_MILLIS);
+        within(afterFaultsMillis());
+    }
+
+    private long afterFaultsMillis() {
+        return stage.setup().oldestListMillis() + stage.setup().settleMillis() + AFTER_FAULTS_MILLIS;
+    }
+
+    void expectLeader() {
+        if (!stage.await(afterFaultsMillis(), () -> stage.running().stream().anyMatch(Instance::leads))) {
+            world.violation("nobody leads after " + afterFaultsMillis() + " ms: " + stage.running());
+        }
     }
 
     private void within(long millis) {
