@@ -106,9 +106,8 @@ final class CommandQueue {
     }
 
     private void fail(List<Message> batch, Throwable error) {
-        if (error
-                instanceof
-                RaftException.Rejected) { // the entry may be too large for this group, though each command fits
+        // The entry may be too large for this group, though each command fits.
+        if (error instanceof RaftException.Rejected) {
             sendSingly(batch);
         } else {
             batch.forEach(each -> each.failed.accept(error));

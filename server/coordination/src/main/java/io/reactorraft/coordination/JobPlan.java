@@ -29,17 +29,20 @@ final class JobPlan {
     /**
      * Makes a job that the group does not know.
      *
-     * @param earlier what an earlier group knew; its firings since then are counted as unknown
+     * @param earlier what an earlier group knew, perhaps before its last claims; its firings since then are counted as unknown
      * @param ranWithoutMemory whether instances may just have run firings by their own clocks
      */
     JobCommand.Builder create(long now, @Nullable StoredJob earlier, boolean ranWithoutMemory) {
         long first =
                 interval == null ? after(now) : now + interval.initialDelay().toMillis();
-        if (earlier != null && hasSchedule(earlier) && earlier.getSeen() <= now + JobMemory.CLOCK_ERROR_MILLIS) {
+        if (earlier != null
+                && hasSchedule(earlier)
+                && earlier.getSeen() <= now + JobMemory.LONGEST_SETBACK.toMillis()) {
             first = earlier.getNext() == NEVER ? after(now) : earlier.getNext();
         }
+        boolean mayHaveRunEarly = ranWithoutMemory || earlier != null;
         return JobCommand.newBuilder()
-                .setDefine(define(first).setSince(ranWithoutMemory ? now + JobMemory.CLOCK_ERROR_MILLIS : now));
+                .setDefine(define(first).setSince(mayHaveRunEarly ? now + JobMemory.CLOCK_ERROR_MILLIS : now));
     }
 
     /** The command that is due for a job without an open run; null: none before {@link #wakeTime}. A begin lacks its fence. */

@@ -68,8 +68,11 @@ final class JobRun {
 
     private Work<Object> askForLock() {
         Claim claim = owner.claim(new Claim(Kind.LOCK, JobMemory.lockOf(link.id()), Patience.UNLIMITED, null));
-        // After a pause of the process, the owner's thread may not have noticed the loss yet.
-        return new Work<>(claim, grant -> owner.holds(claim) ? call() : Flux.never(), workers);
+        // After a pause of the process, the owner's thread may not have noticed the loss yet. Or that thread finds a
+        // confirmed
+        // heartbeat, and keeps the session. So the run must end by itself.
+        return new Work<>(
+                claim, grant -> owner.holds(claim) ? call() : Flux.error(new CancellationException()), workers);
     }
 
     private Flux<Object> call() {

@@ -12,6 +12,7 @@ import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.JobDefine;
 import io.reactorraft.coordination.proto.JobFinish;
 import io.reactorraft.coordination.proto.JobLook;
+import io.reactorraft.coordination.proto.JobPass;
 import io.reactorraft.coordination.proto.ListQuery;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
@@ -164,6 +165,37 @@ class JobMemoryTest {
 
         version = 2;
         StepVerifier.create(gate.propose(job)).expectNextMatches(Result::hasJob).verifyComplete();
+    }
+
+    /** A process learns of its own claim only when the run has ended, and another process may know even less. */
+    @Test
+    void aProcessThatOutlivesItsGroupDoesNotBeginAFiringAgainThatTheLostGroupMayHaveClaimed() {
+        long firing = now + 60_000;
+        JobPlan plan = new JobPlan(Job.of(ID, JobTest.every(Duration.ofMinutes(1))));
+        assertThat(isDone(plan.create(now, null, false).setId(ID))).isTrue();
+        StoredJob beforeTheClaim = job();
+
+        state = new CoordinationState();
+        now = firing - 3_000; // the new leader's clock is behind
+        assertThat(isDone(plan.create(now, beforeTheClaim, false).setId(ID))).isTrue();
+        now = firing;
+
+        JobCommand.Builder next = Objects.requireNonNull(plan.next(job(), now));
+        assertThat(next.hasBegin()).isFalse();
+        assertThat(next.getPass().getWhy()).isEqualTo(JobPass.Why.UNKNOWN);
+        assertThat(isDone(next.setId(ID))).isTrue();
+        assertThat(job().getNext()).isEqualTo(firing + 60_000);
+    }
+
+    @Test
+    void aProcessThatOutlivesItsGroupKeepsTheNextFiringUnlessTheLostClockWasDaysAhead() {
+        JobPlan plan = new JobPlan(Job.of(ID, JobTest.every(Duration.ofMinutes(1))));
+        assertThat(isDone(plan.create(now, null, false).setId(ID))).isTrue();
+        long daysBefore = now - 2 * JobMemory.LONGEST_SETBACK.toMillis();
+
+        assertThat(plan.create(now - 30_000, job(), false).getDefine().getNext())
+                .isEqualTo(job().getNext());
+        assertThat(plan.create(daysBefore, job(), false).getDefine().getNext()).isEqualTo(daysBefore + 60_000);
     }
 
     private void goThroughASnapshot() {
