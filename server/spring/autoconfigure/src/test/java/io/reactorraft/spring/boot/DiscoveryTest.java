@@ -193,6 +193,8 @@ class DiscoveryTest {
                         .contains("POST /actuator/raft/bootstrap-without/" + silent));
         assertThat(first.health().status()).isEqualTo(HealthReport.Status.OUT_OF_SERVICE);
 
+        assertThat(first.health().details().get("reason")).asString().startsWith("this instance has no group");
+
         RaftEndpoint endpoint = new RaftEndpoint(first.node);
         assertThat(endpoint.act("bootstrap-without", "127.0.0.1:1", null).getStatus())
                 .isEqualTo(422);

@@ -51,7 +51,7 @@ public final class DiscoveryReport {
     public static String reason(DiscoveryStatus status, List<Alarm> alarms) {
         String advice = alarms.stream()
                 .filter(alarm -> WAITS.contains(alarm.kind()))
-                .map(Alarm::message)
+                .map(DiscoveryReport::sentence)
                 .collect(Collectors.joining("; "));
         if (!advice.isEmpty()) {
             return advice;
@@ -59,6 +59,11 @@ public final class DiscoveryReport {
         String waits =
                 status.waitsFor().stream().map(wait -> "; " + wait.reason()).collect(Collectors.joining());
         return phase(status.phase()) + waits;
+    }
+
+    /** Two of the alarms have no subject, since the log puts the instance's id in front. */
+    private static String sentence(Alarm alarm) {
+        return alarm.kind() == Alarm.Kind.NO_MAJORITY ? alarm.message() : "this instance " + alarm.message();
     }
 
     private static String phase(DiscoveryStatus.Phase phase) {
