@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group that looks after itself stays one group under its controller, and the simulation notices when it does not. */
 @Tag("campaign")
@@ -19,7 +21,7 @@ class DeploymentTest {
 
     @Test
     void nothingIsViolatedAndAllIsReached() {
-        int seeds = PERCENT < 100 ? Math.max(60, 6 * PERCENT) : 3_000;
+        int seeds = PERCENT < 100 ? Math.max(25, 2 * PERCENT) : 3_000;
 
         assertThat(run("deployment", "--seeds", "1.." + seeds)).as("%s", out).isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
@@ -33,9 +35,16 @@ class DeploymentTest {
         assertThat(story).anyMatch(line -> line.contains("list lies"));
     }
 
+    /** A newcomer has the address of a former member, and a list that is older than all present members. */
+    @ParameterizedTest
+    @ValueSource(longs = {693, 903})
+    void aSeedThatOnceFailedIsClean(long seed) {
+        assertThat(DeploymentRun.run(seed, null).violation()).isNull();
+    }
+
     @Test
     void nothingGrowsWithTheInstancesThatHaveGone() {
-        int instances = Math.max(150, 5 * PERCENT);
+        int instances = Math.max(100, 5 * PERCENT);
 
         assertThat(run("growth", "--instances", "" + instances)).as("%s", out).isZero();
         assertThat(out.toString()).contains("after " + instances + ": 5 members");

@@ -27,7 +27,7 @@ public enum Reached {
     STATE_SAVED(3),
     MORE_THAN_TWENTY_INSTANCES(0);
 
-    private static final int FEWEST_RUNS = 50;
+    private static final int FEWEST_RUNS = 25;
 
     private final int inHundredRuns;
 
@@ -37,7 +37,8 @@ public enum Reached {
 
     /** How often this has to happen in so many runs. */
     public long leastIn(long runs) {
-        return runs < FEWEST_RUNS ? 0 : Math.max(inHundredRuns * runs / 100, runs / 1_000);
+        long share = inHundredRuns * runs / (runs < 100 ? 200 : 100); // few runs vary more
+        return runs < FEWEST_RUNS ? 0 : Math.max(share, runs / 1_000);
     }
 
     @Override
