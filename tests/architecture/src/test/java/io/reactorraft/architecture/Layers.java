@@ -46,10 +46,10 @@ final class Layers {
     private static final DescribedPredicate<JavaClass> DOORS =
             JavaClass.Predicates.simpleName("RaftNodeBuilder").or(JavaClass.Predicates.simpleName("BlockHoundRules"));
 
-    /** The test kit has these released classes in the API's package. */
+    /** The test kit has these classes in the API's package. */
     private static final DescribedPredicate<JavaClass> OF_THE_TEST_KIT = DescribedPredicate.describe(
             "are of the test kit",
-            type -> type.getName().matches("io\\.reactorraft\\.(VirtualNode|StateMachineTrial|LoggedMembers)(\\$.*)?"));
+            type -> type.getName().matches("io\\.reactorraft\\.(VirtualNode|VirtualInstance|StateMachineTrial|LoggedMembers)(\\$.*)?"));
 
     static final ArchRule NOTHING_POINTS_UPWARDS = noClasses()
             .that()
