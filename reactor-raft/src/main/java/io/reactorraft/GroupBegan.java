@@ -13,7 +13,7 @@ import java.time.Instant;
  */
 public record GroupBegan(Instant time, long firstTerm, Origin origin, String founderId, boolean byThisInstance) {
 
-    /** The id of the group, which is that of its founder. */
+    /** The id of the group, which is that of the instance that bootstrapped the group. */
     public String id() {
         return founderId;
     }

@@ -31,7 +31,7 @@ public final class RaftConfig {
         return values.heartbeatInterval;
     }
 
-    /** A follower that hears nothing for this long, up to twice as long at random, stands for election. 1 s. */
+    /** A follower that hears nothing for this long, up to twice as long at random, campaigns. 1 s. */
     public Duration electionTimeout() {
         return values.electionTimeout;
     }

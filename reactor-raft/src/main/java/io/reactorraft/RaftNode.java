@@ -280,7 +280,7 @@ public interface RaftNode<C, R> {
     <T> Mono<T> read(Consistency consistency, Supplier<? extends @Nullable T> query);
 
     /**
-     * Reads the state that this node has, for operators. It answers even if the node is kept apart from its group ({@link
+     * Reads the state that this node has, for operators. It answers even if the node is quarantined ({@link
      * Alarm.Kind#TWO_HISTORIES}), where {@link #read} refuses. So writes that the group has lost can be saved. Otherwise as {@link
      * #read} with {@link Consistency#STALE}.
      */

@@ -150,7 +150,7 @@ public final class RaftNodeBuilder<C, R> {
 
     /**
      * The members that found the group, each {@code id=host:port}, the same ids on every one of them. With an empty data directory
-     * the node waits until each of them has answered: then they found the group together, or it joins the one that somebody
+     * the node waits until each of them has answered: then they bootstrap the group together, or it joins the one that somebody
      * belongs to. Afterwards the log knows the members, and these are further places to look for them.
      */
     public RaftNodeBuilder<C, R> members(String... members) {
@@ -164,7 +164,7 @@ public final class RaftNodeBuilder<C, R> {
     }
 
     /**
-     * Ids of {@link #members} that are lost before the group was ever founded: the others found it without them. Only for members
+     * Ids of {@link #members} that are lost before the bootstrap: the others bootstrap the group without them. Only for members
      * that certainly hold no data. They may join later, with empty directories. If the group begins with a state ({@link #found}), have
      * them added first ({@link Membership#add}).
      */

@@ -35,7 +35,7 @@ public record RaftStatus(
      * The time that is left until this node's time-outs, to a tick, which is a heartbeat interval; to three ticks while
      * the node has nothing to do.
      *
-     * @param election until it stands for election, unless it hears of a leader; on a leader, until it checks that it
+     * @param election until it campaigns, unless it hears of a leader; on a leader, until it checks that it
      *     still reaches a quorum
      * @param heartbeat until its next heartbeat; null if it does not lead
      */

@@ -6,7 +6,7 @@ public enum Role {
     LEADER,
     /** It follows a leader, or waits for one. */
     FOLLOWER,
-    /** It stands for election, or has won and not caught up yet. */
+    /** It campaigns, or has won and not caught up yet. */
     CANDIDATE,
     /** It gets the log and has no vote. */
     LEARNER

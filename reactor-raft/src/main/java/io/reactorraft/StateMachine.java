@@ -107,7 +107,7 @@ public interface StateMachine<C, R> {
 
     /**
      * Whether this is the program's first state machine: all versions before only elected a leader. Answer true if members may still run
-     * such a version with commit {@code 20b1e42} or {@code df2b4c16} of this library. These skip commands, and do not say that they have no
+     * such a version with release 0.1 or 0.2 of this library. These skip commands, and do not say that they have no
      * state machine. So a group without any command so far then takes none until all of them have been restarted. Later releases say it,
      * and need no answer here.
      */

@@ -116,7 +116,7 @@ final class Balloting {
         return (leaderHeard && !isWantedByLeader(request)) || breaksPromise(request);
     }
 
-    /** Candidates of commits {@code 20b1e42} and {@code df2b4c16} would not wait for a promise, so they get no vote while it lasts. */
+    /** Candidates of releases 0.1 and 0.2 would not wait for a promise, so they get no vote while it lasts. */
     private boolean breaksPromise(Message request) {
         boolean isTold = request.getAwaitsPromises() && !promises.isInDoubt();
         return promises.ownNanos() > 0 && !isTold && !isWantedByLeader(request);

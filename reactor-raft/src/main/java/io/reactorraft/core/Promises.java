@@ -16,7 +16,7 @@ final class Promises {
 
     private final long askedNanos;
 
-    /** Leaders of commits {@code 20b1e42} and {@code df2b4c16} rely on so much, without asking. */
+    /** Leaders of releases 0.1 and 0.2 rely on so much, without asking. */
     private final long electionTimeoutNanos;
 
     private boolean keepsLeases;

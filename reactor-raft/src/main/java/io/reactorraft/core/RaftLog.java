@@ -139,7 +139,7 @@ final class RaftLog {
         return known != term || (start != null && TermStarts.areOfTwoLeaders(start, term, mark));
     }
 
-    /** Whether the entry was compacted without a trace of its term, long ago or by a member up to commit {@code df2b4c16}. */
+    /** Whether the entry was compacted without a trace of its term, long ago or by a member up to release 0.2. */
     boolean isForgotten(long index) {
         return index <= lastIndex() && knownTerm(index) == LogView.UNKNOWN_TERM;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * may have had two leaders, and two histories agree in index and term. Their marks differ. They also tell what was compacted: a
  * snapshot holds them.
  *
- * <p>A term that is not known, or that a leader up to commit {@code df2b4c16} began, has no mark, and agrees with any.
+ * <p>A term that is not known, or that a leader up to release 0.2 began, has no mark, and agrees with any.
  */
 public final class TermStarts {
 

@@ -153,7 +153,7 @@ public final class RuntimeState {
 
     /**
      * Whether all members had a state machine before the first command came. Groups that were founded up to commit
-     * {@code df2b4c16} take commands, too, and do not say so.
+     * release 0.2 take commands, too, and do not say so.
      */
     public boolean takesCommands() {
         return takesCommands;
@@ -176,7 +176,7 @@ public final class RuntimeState {
 
     /** Whether this replica has passed over this entry. */
     public boolean isPassedOver(long index) {
-        return index == skippedIndex // snapshots up to commit df2b4c16 note no others
+        return index == skippedIndex // snapshots up to release 0.2 note no others
                 || passedOver.contains(index)
                 || (passedOver.size() == MAX_PASSED_OVER && index < passedOver.first());
     }

@@ -71,7 +71,7 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
         return hosts.stream().anyMatch(each -> each.equalsIgnoreCase(name) || isWildcardFor(each, name));
     }
 
-    /** As commit {@code 20b1e42} judged: the common name may name the host, too. */
+    /** As release 0.1 judged: the common name may name the host, too. */
     boolean coverHostByAnyName(String host) {
         return coverHost(host) || all().anyMatch(name -> name.equalsIgnoreCase(host) || isWildcardFor(name, host));
     }

@@ -69,7 +69,7 @@ final class GroupAccess {
         return known == null || isDueAgain(known) ? judge(groupId) : known;
     }
 
-    /** A member up to commit {@code df2b4c16} does not call again because one of several groups could not answer yet. */
+    /** A member up to release 0.2 does not call again because one of several groups could not answer yet. */
     private boolean isDueAgain(Access known) {
         return known.refusal() != null
                 && known.refusal().isNotYet()
@@ -125,7 +125,7 @@ final class GroupAccess {
                 });
     }
 
-    /** By group, which start of it speaks on the connection. A caller up to commit {@code df2b4c16} speaks for all. */
+    /** By group, which start of it speaks on the connection. A caller up to release 0.2 speaks for all. */
     Map<String, ByteString> open() {
         Map<String, ByteString> open = new HashMap<>();
         Hello now = caller;

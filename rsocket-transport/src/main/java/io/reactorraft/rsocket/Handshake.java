@@ -80,14 +80,14 @@ final class Handshake {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether the other side has yet to hear which of our groups refuse it. Members up to commit {@code df2b4c16} are never told. */
+    /** Whether the other side has yet to hear which of our groups refuse it. Members up to release 0.2 are never told. */
     boolean isToBeGreetedAgain(Welcome last) {
         Hello sent = last.sent();
         return last.answerer().getByGroup()
                 && !refusing(sent.getSelf(), last.answerer()).equals(Set.copyOf(sent.getRefusingList()));
     }
 
-    /** By group that the member speaks for, the id of its start; commit {@code 20b1e42} names no groups. */
+    /** By group that the member speaks for, the id of its start; release 0.1 names no groups. */
     static Map<String, ByteString> runsOf(MemberOrBuilder member) {
         Map<String, ByteString> runs = new LinkedHashMap<>();
         member.getStandingsList().forEach(standing -> runs.put(standing.getGroupId(), standing.getRunId()));

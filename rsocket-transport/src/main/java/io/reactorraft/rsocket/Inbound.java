@@ -393,7 +393,7 @@ final class Inbound implements SocketAcceptor, RSocket {
                 .contextWrite(LateErrors::ignored);
     }
 
-    /** An empty payload asks the caller to greet again. Callers up to commit {@code df2b4c16} ignore it, and are sent none. */
+    /** An empty payload asks the caller to greet again. Callers up to release 0.2 ignore it, and are sent none. */
     private Flux<Payload> promptsUntil(Mono<Void> delivered) {
         Sinks.Empty<Void> ended = Sinks.empty();
         return Flux.merge(

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What the single verdict of members up to commit {@code df2b4c16} means for each group. */
+/** What the single verdict of members up to release 0.2 means for each group. */
 final class OlderPeers {
 
     private OlderPeers() {}
@@ -16,7 +16,7 @@ final class OlderPeers {
     /**
      * The groups whose verdicts count towards the one that such a caller is told.
      *
-     * @param named the groups that it named; members of commit {@code 20b1e42} name none
+     * @param named the groups that it named; members of release 0.1 name none
      * @param here the groups that run here
      * @param sendsMessages else it may ask for a group to which it does not belong yet
      */

@@ -217,7 +217,7 @@ final class PeerLink {
         if (isRefused ? before == null : before != null) {
             if (session.remote().getByGroup()) {
                 greetings.greetAnew();
-            } else { // a member up to commit df2b4c16, which is greeted once and told nothing of single groups
+            } else { // a member up to release 0.2, which is greeted once and told nothing of single groups
                 standing.judged(wiring.handshake().judgeAgain(session));
                 groups.connected(standing.session(), false);
             }

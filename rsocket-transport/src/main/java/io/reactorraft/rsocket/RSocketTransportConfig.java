@@ -242,7 +242,7 @@ public final class RSocketTransportConfig {
 
     /**
      * Has a certificate name hosts by its alternative names alone, as RFC 9525 says. Otherwise its common name counts, too, as it
-     * did at commit {@code 20b1e42}.
+     * did at release 0.1.
      */
     public RSocketTransportConfig withStrictHostNames(boolean strictHostNames) {
         return with(draft -> draft.strictHostNames = strictHostNames);

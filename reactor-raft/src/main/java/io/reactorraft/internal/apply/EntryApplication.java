@@ -216,7 +216,7 @@ public final class EntryApplication<R> {
             outcome.setResult(
                     ByteString.copyFrom(machines.<R>of(payload).results().encode(result)));
         } catch (RuntimeException unwritable) {
-            if (!payload.getStands()) { // members up to commit df2b4c16 halt here
+            if (!payload.getStands()) { // members up to release 0.2 halt here
                 throw unwritable;
             }
         }

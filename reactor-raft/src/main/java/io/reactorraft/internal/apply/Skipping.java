@@ -183,7 +183,7 @@ final class Skipping {
                 found.getIndex());
         if (EntryApplication.undone(found) > 0) {
             rewind(poison.getIndex());
-        } else { // a member up to commit df2b4c16 takes part, which goes on from the state as it is
+        } else { // a member up to release 0.2 takes part, which goes on from the state as it is
             applier.goOnAfter(poison);
         }
     }

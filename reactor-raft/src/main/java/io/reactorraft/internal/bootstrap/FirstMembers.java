@@ -262,7 +262,7 @@ public final class FirstMembers {
         return "whoever is at " + address;
     }
 
-    /** Whether there is a group. A restored directory needs one that knows it. Members of commit 20b1e42 do not say whom they know. */
+    /** Whether there is a group. A restored directory needs one that knows it. Members of release 0.1 do not say whom they know. */
     private boolean isToGoOnWith(Answer answer) {
         ForwardReply reply = answer.reply();
         return answer.hasGroup()
@@ -288,7 +288,8 @@ public final class FirstMembers {
                                         each.getDataId(), start.self().getDataId()));
         return answer.waits() || isKnown
                 ? ""
-                : "the group of " + answer.name() + " was founded without this directory, which was restored from a"
+                : "the group of " + answer.name()
+                        + " was bootstrapped without this directory, which was restored from a"
                         + " backup. Nothing was changed. Keep " + settings.dataDir() + ", add '" + settings.id()
                         + "' to the group (" + Advice.add(start.self()) + "), and start it with an empty one";
     }
@@ -352,7 +353,7 @@ public final class FirstMembers {
                 .mapToInt(Beginning::getStateMachine)
                 .min()
                 .orElse(0);
-        LOG.info("{} founds the group, with {}", settings.logPrefix(), new TreeSet<>(said.keySet()));
+        LOG.info("{} bootstraps the group, with {}", settings.logPrefix(), new TreeSet<>(said.keySet()));
         return Genesis.entry(members, start.firstIndex(), own.hasState() ? lost : List.of(), stateMachines);
     }
 

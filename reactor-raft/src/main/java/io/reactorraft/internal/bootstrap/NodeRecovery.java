@@ -97,7 +97,7 @@ public final class NodeRecovery {
     }
 
     /**
-     * Whether this directory is as {@link Founding} left it. Commit {@code 20b1e42} had a majority of such members elect a leader. One
+     * Whether this directory is as {@link Founding} left it. Commit release 0.1 had a majority of such members elect a leader. One
      * that has voted then goes on as it began.
      */
     private boolean isAsRestored() {
@@ -240,7 +240,7 @@ public final class NodeRecovery {
         LogView log = services.log().view(settings.groupId());
         TermStarts terms = new TermStarts();
         terms.restore(snapshot.getGroup().getTermStartsList());
-        boolean isKnown = snapshot.getGroup().getTermStartsCount() > 0; // up to df2b4c16, none were written
+        boolean isKnown = snapshot.getGroup().getTermStartsCount() > 0; // up to release 0.2, none were written
         for (Entry first : firstsOfTerms) {
             long before = log.term(first.getIndex() - 1);
             if (before != first.getTerm() && !(isKnown && first.getIndex() <= snapshot.getIndex())) {

@@ -111,7 +111,7 @@ public final class Configurations {
     /**
      * Whether this node is the only voter, by its very disk, and its log has never named the other one. Any thread.
      *
-     * <p>Serves only against leaders of commit {@code 20b1e42}: see {@code MessageFilter}.
+     * <p>Serves only against leaders of release 0.1: see {@code MessageFilter}.
      */
     public boolean isStranger(String id) {
         Roster roster = members.roster();
@@ -132,7 +132,7 @@ public final class Configurations {
         core.setItself(members.knowsItself());
     }
 
-    /** The only voter has nobody to wait for, and stands for election at once. */
+    /** The only voter has nobody to wait for, and campaigns at once. */
     public void leadAlone(RawNode core) {
         if (isAlone(members.roster().confState())
                 && core.role() == RaftRole.FOLLOWER

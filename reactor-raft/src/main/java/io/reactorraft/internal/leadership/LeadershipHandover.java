@@ -128,7 +128,7 @@ public final class LeadershipHandover {
     }
 
     /**
-     * This node stands for election by itself, because there is no leader: the one to which it handed over is gone. So it hands over
+     * This node campaigns by itself, because there is no leader: the one to which it handed over is gone. So it hands over
      * again at once. A leader that was handed leadership by another one keeps its pause: the other may be as unfit.
      */
     public void standsForElection() {

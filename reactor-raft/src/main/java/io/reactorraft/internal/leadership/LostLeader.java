@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * Has a follower forget a leader that is lost, in two cases that the core cannot see.
  *
  * <p><b>The leader's process is gone</b>, as the transport says. The follower need not wait for an election timeout. It forgets
- * the leader, so that it gives others its pre-vote, and soon stands for election itself, by an ordinary pre-campaign. That changes
+ * the leader, so that it gives others its pre-vote, and soon campaigns itself, by an ordinary pre-campaign. That changes
  * no term unless a majority misses the leader, too (thesis §9.6). So a mistake, of a firewall for instance, costs some messages
  * and nothing else. Members take turns by their rank, and each waits until all have had theirs before it tries again.
  *
@@ -81,7 +81,7 @@ public final class LostLeader {
     private void gone(RawNode core, String peerId) {
         Set<String> voters = members.roster().voters();
         boolean followed = core.role() == RaftRole.FOLLOWER && core.leaderId().equals(peerId);
-        // The lease of a leader of commit 20b1e42 or df2b4c16 rests on it that nobody forgets it before an election
+        // The lease of a leader of release 0.1 or 0.2 rests on it that nobody forgets it before an election
         // timeout has passed.
         if (!followed || hasLongLease || !voters.contains(node.settings().id()) || !health.mayVote()) {
             return;

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * elections:
  *
  * <ul>
- *   <li>A disk that does not answer can make no vote durable: the node neither votes nor stands for election.
+ *   <li>A disk that does not answer can make no vote durable: the node neither votes nor campaigns.
  *   <li>On a full disk the node could append nothing: it votes, and does not stand.
  *   <li>A state machine that hangs or has halted gets nothing done: a leader hands over ({@link LeadershipHandover}).
  * </ul>

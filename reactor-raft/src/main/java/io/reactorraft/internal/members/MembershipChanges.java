@@ -416,7 +416,7 @@ final class MembershipChanges implements MemberChanges {
     }
 
     /**
-     * Has the log name the disks of members that it knows only by id: in groups that commit {@code 20b1e42} founded, that began with
+     * Has the log name the disks of members that it knows only by id: in groups that release 0.1 founded, that began with
      * a backup, or that expect a member back with another disk. From then on everybody refuses another disk.
      */
     private void noteDisks(RawNode core) {

@@ -296,7 +296,7 @@ final class MembershipClient implements Membership {
                 && known.getAddressesList().equals(asking.getAddressesList());
     }
 
-    /** It has to be the member that asks, with the same disk. Members of commit {@code 20b1e42} do not tell their disk. */
+    /** It has to be the member that asks, with the same disk. Members of release 0.1 do not tell their disk. */
     private static Mono<Void> checkWhoAnswers(ForwardReply reply, io.reactorraft.proto.Member asking) {
         io.reactorraft.proto.Member said = reply.getMembers().getMembers(0);
         if (!said.getId().equals(asking.getId())) {

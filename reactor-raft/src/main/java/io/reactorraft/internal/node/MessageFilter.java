@@ -39,7 +39,7 @@ final class MessageFilter {
 
     /**
      * A node with an empty log votes for nobody: it has yet to read who the members are. Nor does one that holds nothing but the
-     * first entry and is refused by its peers: commit {@code 20b1e42} wrote that entry on emptied disks, too.
+     * first entry and is refused by its peers: release 0.1 wrote that entry on emptied disks, too.
      */
     private boolean mayVote() {
         long last = status.latest().lastIndex();
@@ -48,7 +48,7 @@ final class MessageFilter {
 
     /**
      * Nobody becomes a member, let alone the leader, without the only voter. So a leader that the only voter has never heard of
-     * belongs to another group of the same name. This serves leaders of commit {@code 20b1e42}: later ones show their group in the
+     * belongs to another group of the same name. This serves leaders of release 0.1: later ones show their group in the
      * handshake.
      */
     private boolean isOfThisGroup(String leaderId) {

@@ -51,7 +51,8 @@ final class OtherGroups {
         return new Refusal(
                 Verdict.OTHER_GROUP,
                 "'" + peer.getId()
-                        + "' belongs to another group of the same name, which was founded apart from that of '" + selfId
+                        + "' belongs to another group of the same name, which was bootstrapped apart from that of '"
+                        + selfId
                         + "'");
     }
 
@@ -65,7 +66,7 @@ final class OtherGroups {
         note(peerId, false);
     }
 
-    /** The peer, of commit {@code 20b1e42}, leads a group that takes this node for a member. */
+    /** The peer, of release 0.1, leads a group that takes this node for a member. */
     void claimedBy(String peerId) {
         note(peerId, true);
     }

@@ -192,7 +192,7 @@ public final class PeerWatch {
                 && shown.getHeldIndex() > now.appliedIndex();
     }
 
-    /** What the peer says of this group in its handshake; nothing, if it is of commit {@code 20b1e42}. */
+    /** What the peer says of this group in its handshake; nothing, if it is of release 0.1. */
     private Standing shownBy(Member peer) {
         return peer.getStandingsList().stream()
                 .filter(each -> each.getGroupId().equals(settings.groupId()))
@@ -241,7 +241,7 @@ public final class PeerWatch {
         node.loop().post(core -> refusals.refused(peerId, refusal));
     }
 
-    /** A leader of commit {@code 20b1e42}, of another group, takes this node for one of its members. Any thread. */
+    /** A leader of release 0.1, of another group, takes this node for one of its members. Any thread. */
     public void claimedBy(String leaderId) {
         otherGroups.claimedBy(leaderId);
     }

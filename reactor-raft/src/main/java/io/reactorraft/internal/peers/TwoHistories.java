@@ -63,7 +63,7 @@ final class TwoHistories {
                     + "' have committed different entries: a data directory was put"
                     + " back from an older copy, or cloned. Acknowledged writes may be in one of their data directories"
                     + " alone: copy both before anything else. Once a leader is in touch with them, an alarm tells which"
-                    + " member is kept apart";
+                    + " member is quarantined";
         }
         boolean leads = other.leader() == Side.THIS_NODE;
         String apart = leads ? other.peerId() : self;
@@ -71,7 +71,7 @@ final class TwoHistories {
         return "'" + apart + "' has committed entries that '" + rest
                 + "' lacks: a data directory was put back from an older copy, or"
                 + " cloned. '" + apart
-                + "' is kept apart, and answers no reads. Acknowledged writes may be there alone. Save"
+                + "' is quarantined, and answers no reads. Acknowledged writes may be there alone. Save"
                 + " its state before anything else (" + Advice.save() + ", at '" + apart
                 + "'), and write again what is missing. Then have it replaced (" + Advice.replace(apart) + ")";
     }

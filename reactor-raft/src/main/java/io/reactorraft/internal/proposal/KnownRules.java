@@ -111,7 +111,7 @@ public final class KnownRules {
         return told(standing -> versionOf(part, standing.getPartsList())).getOrDefault(memberId, 0) > 0;
     }
 
-    /** Whether every member knows {@code TIME} entries. A member of commit {@code 20b1e42} would halt in front of them. */
+    /** Whether every member knows {@code TIME} entries. A member of release 0.1 would halt in front of them. */
     boolean setsTimeBack() {
         return leastOfOthers(Standing::getRuntimeVersion, id -> 0) >= SETS_TIME_BACK;
     }

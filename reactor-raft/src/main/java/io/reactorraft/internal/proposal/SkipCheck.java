@@ -71,7 +71,7 @@ final class SkipCheck {
         return mayHandOver ? notYet("the leader " + id + " has just halted, and another one may take over") : null;
     }
 
-    /** Why the skip must not be handed to this leader; null if it may. Leaders up to commit {@code 5d91a31c} ignore voters that are away. */
+    /** Why the skip must not be handed to this leader; null if it may. Leaders up to release 0.3 ignore voters that are away. */
     @Nullable
     RaftException objectionToForwarding(Payload skip, String leaderId) {
         Standing leader = standing(statuses().get(leaderId));

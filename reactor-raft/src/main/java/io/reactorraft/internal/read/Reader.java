@@ -27,7 +27,7 @@ public final class Reader {
         return new Read<T>(consistency, query).assembled();
     }
 
-    /** A read of the state that this node has, also where it is kept apart from its group. */
+    /** A read of the state that this node has, also where it is quarantined. */
     public <T> Mono<T> inspect(LongFunction<? extends @Nullable T> query) {
         return new Read<T>(null, query).assembled();
     }

@@ -20,7 +20,7 @@ record SnapshotShare(Kind kind, int rules, int writer, boolean hadCommands) {
         FIRST_STATE,
         /** What the state machine wrote. */
         BYTES,
-        /** No bytes, from a member up to commit {@code df2b4c16}. Its state machine wrote nothing, or it had no state machine. */
+        /** No bytes, from a member up to release 0.2. Its state machine wrote nothing, or it had no state machine. */
         PERHAPS_EMPTY_STATE
     }
 
@@ -53,7 +53,7 @@ record SnapshotShare(Kind kind, int rules, int writer, boolean hadCommands) {
                 Kind.BYTES, Math.max(RuntimeState.FIRST_RULES, part.getVersion()), part.getStateVersion(), true);
     }
 
-    /** Whether the metadata alone does not tell: members up to commit {@code df2b4c16} noted no version of their state machine. */
+    /** Whether the metadata alone does not tell: members up to release 0.2 noted no version of their state machine. */
     static boolean dependsOnContent(GroupState group, PartState state) {
         return state.isApplications() && group.getStateVersion() == 0;
     }

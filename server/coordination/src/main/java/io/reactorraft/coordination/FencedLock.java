@@ -10,7 +10,7 @@ import reactor.core.publisher.Mono;
  * group heard of them.
  *
  * <p>Nobody can be certain to hold a lock: a process that stands still for longer than its session has lost it, and does not know yet.
- * So hand {@link Grant#fence} to whatever you write to.
+ * So hand the fencing token, {@link Grant#fence}, to whatever you write to.
  */
 public interface FencedLock {
 
@@ -57,7 +57,7 @@ public interface FencedLock {
      * @throws io.reactorraft.RaftException.OutcomeUnknown if the lock was lost
      */
     default long fence() {
-        throw new UnsupportedOperationException("this implementation of FencedLock has no fence for threads");
+        throw new UnsupportedOperationException("this implementation of FencedLock has no fencing token for threads");
     }
 
     /**

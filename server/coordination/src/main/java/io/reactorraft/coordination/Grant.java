@@ -4,7 +4,7 @@ package io.reactorraft.coordination;
  * This instance has a lock or a leadership.
  *
  * @param name of the lock or leadership
- * @param fence higher than that of every earlier grant, of this name and of all others. Hand it to whatever you write to, so that it
+ * @param fence the fencing token. It is higher than that of every earlier grant, of any name. Hand it to whatever you write to, so that it
  *     can refuse a lower one
  */
 public record Grant(String name, long fence) {}

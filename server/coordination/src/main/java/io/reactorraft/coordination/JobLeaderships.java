@@ -105,7 +105,7 @@ final class JobLeaderships {
     private static void warnOnce(Standing standing, Retry.RetrySignal retry) {
         if (retry.totalRetries() == 0) {
             LOG.warn(
-                    "This instance cannot stand for the leadership '{}', and keeps trying: {}",
+                    "This instance cannot campaign for the leadership '{}', and keeps trying: {}",
                     standing.name,
                     retry.failure().getMessage());
         }

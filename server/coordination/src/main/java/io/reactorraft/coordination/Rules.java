@@ -8,7 +8,7 @@ package io.reactorraft.coordination;
  * it is empty as long as version 1 is in force.
  */
 enum Rules {
-    /** Those of commit {@code 5d91a31c}. Never change what they do: replicas of that release apply the same entries. */
+    /** Those of release 0.3. Never change what they do: replicas of that release apply the same entries. */
     FIRST,
 
     /**

@@ -69,7 +69,7 @@ public record ServerConfig(
      *
      * @param seeds where members listen for peers; empty: nobody
      * @param learner whether it wants no vote
-     * @param foundWithout members of the initial cluster without which the others may found it
+     * @param foundWithout members of the initial cluster without which the others may bootstrap it
      */
     public record Join(List<String> seeds, boolean learner, Set<String> foundWithout) {
 

@@ -49,7 +49,9 @@ final class Layers {
     /** The test kit has these classes in the API's package. */
     private static final DescribedPredicate<JavaClass> OF_THE_TEST_KIT = DescribedPredicate.describe(
             "are of the test kit",
-            type -> type.getName().matches("io\\.reactorraft\\.(VirtualNode|VirtualInstance|StateMachineTrial|LoggedMembers)(\\$.*)?"));
+            type -> type.getName()
+                    .matches(
+                            "io\\.reactorraft\\.(VirtualNode|VirtualInstance|StateMachineTrial|LoggedMembers)(\\$.*)?"));
 
     static final ArchRule NOTHING_POINTS_UPWARDS = noClasses()
             .that()

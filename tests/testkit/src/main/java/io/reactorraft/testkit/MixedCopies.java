@@ -151,7 +151,7 @@ final class MixedCopies<C, R> {
         told = histories.length(history) > histories.length(told) ? history : told;
     }
 
-    /** Each member that has applied something else than the leader is kept apart, and both say so. */
+    /** Each member that has applied something else than the leader is quarantined, and both say so. */
     private void check() {
         String leader = group.leader();
         if (leader == null || isOver()) {

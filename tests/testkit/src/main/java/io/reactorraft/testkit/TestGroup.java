@@ -25,7 +25,7 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * The members behind a {@link TestRaft}: real nodes on an {@link InMemoryNetwork}. Their election timeout is so long that
- * nobody stands for election unless told to, by the message with which a leader hands over (thesis §3.10).
+ * nobody campaigns unless told to, by the message with which a leader hands over (thesis §3.10).
  *
  * <p><b>Threads.</b> Any, but one change of leadership at a time.
  */

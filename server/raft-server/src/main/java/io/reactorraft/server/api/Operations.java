@@ -258,7 +258,7 @@ public final class Operations {
 
     /**
      * All of the store, as it is at one revision; the stream may take its time. Unless it may be stale, it holds everything acknowledged
-     * before. A stale one is what this member has, even if it is kept apart from its cluster: so lost writes can be saved.
+     * before. A stale one is what this member has, even if it is quarantined: so lost writes can be saved.
      */
     public static Mono<Flux<ByteBuffer>> backup(
             Replica replica, Consistency consistency, long nowMillis, Duration timeout) {
@@ -287,7 +287,7 @@ public final class Operations {
 
     /**
      * Checks that a watch from this revision on can be served, as far as it can be told at once: forgotten changes are a
-     * {@link Problem}, and so is a revision that the leader does not know either. A replica that is kept apart from its cluster serves no
+     * {@link Problem}, and so is a revision that the leader does not know either. A replica that is quarantined serves no
      * watch. One that is merely behind, or cannot ask a leader, serves the watch once it gets there.
      *
      * @param client whose watch it is: one client may not have all of them
@@ -305,7 +305,7 @@ public final class Operations {
         });
     }
 
-    /** A member that is kept apart has changes that its cluster never had, and gets none of the others. */
+    /** A member that is quarantined has changes that its cluster never had, and gets none of the others. */
     private static Mono<Void> refuseOtherHistory(Replica replica) {
         boolean isAlarmed =
                 replica.node().status().alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.TWO_HISTORIES);

@@ -51,7 +51,7 @@ final class BackupCommand extends ClientCommand {
             converter = FlagValues.Word.class,
             defaultValue = LINEARIZABLE,
             description =
-                    "How fresh. stale is what the member has, without a leader, too, or if it is kept apart. Default:"
+                    "How fresh. stale is what the member has, without a leader, too, or if it is quarantined. Default:"
                             + " ${DEFAULT-VALUE}.")
     private String consistency = "";
 
@@ -99,7 +99,7 @@ final class BackupCommand extends ClientCommand {
 
     private BackupReader write(OutputStream output) throws IOException {
         String fresh = consistency.toLowerCase(Locale.ROOT);
-        // Servers of df2b4c16 and before know no other, and refuse the parameter.
+        // Servers of release 0.2 and before know no other, and refuse the parameter.
         String path = "/v1/backup" + (fresh.equals(LINEARIZABLE) ? "" : "?consistency=" + KeyPath.encoded(fresh));
         InputStream in = new Endpoints(client).open(Endpoints.Request.get(path)).body();
         try (Watchdog watched = new Watchdog(in, client.timeout, () -> false)) {

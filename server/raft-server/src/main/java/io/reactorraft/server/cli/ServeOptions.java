@@ -109,7 +109,7 @@ final class ServeOptions {
             names = "--found-without",
             paramLabel = "ID,...",
             description =
-                    "Members of --initial-cluster that were lost before the cluster was ever founded: the others found it"
+                    "Members of --initial-cluster that were lost before the bootstrap: the others bootstrap the cluster"
                             + " without them. Only for members that certainly hold no data but a restored backup.")
     String foundWithout = "";
 
@@ -143,8 +143,7 @@ final class ServeOptions {
             names = "--election-timeout",
             paramLabel = "TIME",
             defaultValue = "1s",
-            description =
-                    "How long a follower waits for that before it stands for election. Default: ${DEFAULT-VALUE}.")
+            description = "How long a follower waits for that before it campaigns. Default: ${DEFAULT-VALUE}.")
     Duration electionTimeout = Duration.ZERO;
 
     @Option(

@@ -9,7 +9,7 @@ const ADVICE = {
   'member-behind': ['A member does not catch up', 'Look at its alarms, its disk and its log.'],
   'subscriber-blocks': ['Events are told late', 'The log shows what blocks the thread.'],
   'two-groups': ['Two clusters run under one name', 'Stop the one that was started by mistake, and empty its directories.'],
-  'two-histories': ['Members have acknowledged different writes', 'Save the store of the member that is kept apart (raft-server backup --consistency stale), before anything else.'],
+  'two-histories': ['Members have acknowledged different writes', 'Save the store of the member that is quarantined (raft-server backup --consistency stale), before anything else.'],
   'not-founded': ['The cluster is not founded yet', 'Start the members that it waits for, or correct the list of members.'],
   'cloned-disk': ['Two processes run as one member', 'Stop the one that came later.'],
   'lost-entries': ['A member lost entries with the power', 'The others send them again. If most members lost power, compare the data with a backup.'],

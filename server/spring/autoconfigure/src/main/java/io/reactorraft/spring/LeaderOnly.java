@@ -22,7 +22,7 @@ import java.lang.annotation.Target;
  * returns no publisher runs to its end even if leadership is lost meanwhile. Two instances may therefore overlap: where that does
  * harm, ask for {@link RaftLeadership#current} once, at the beginning. Return unless it says {@link
  * io.reactorraft.Leadership#leading}, and hand its term to the other side, which then refuses an older one. With a name, ask for {@code
- * Coordination.leadership(name).grant()}, and hand its fence over.
+ * Coordination.leadership(name).grant()}, and hand its fencing token over.
  *
  * <p>Calls within the same object are not seen. Whatever keeps a method from being guarded, as private, static and final ones are, is
  * refused at start.

@@ -150,7 +150,7 @@ class FoundingTest {
         cluster.pass(SECOND.multipliedBy(5));
         assertThat(cluster.machine("n3").failure())
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("was founded without this directory")
+                .hasMessageContaining("was bootstrapped without this directory")
                 .hasMessageContaining("Membership.add(Member.voter(\"n3\", \"host3:7000\"))");
         assertThat(cluster.log("n3").lastIndex()).isEqualTo(Founding.INDEX);
     }

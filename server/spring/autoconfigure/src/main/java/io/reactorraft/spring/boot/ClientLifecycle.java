@@ -8,7 +8,7 @@ import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 
 /**
- * What {@link NodeLifecycle} is for a node. A client stands for its leaderships when all else has started, and gives them up before all
+ * What {@link NodeLifecycle} is for a node. A client campaigns for its leaderships when all else has started, and gives them up before all
  * else stops. The client keeps its locks until {@link LastStop} closes it.
  */
 final class ClientLifecycle implements SmartLifecycle {

@@ -80,7 +80,7 @@ record NodePlace(
         if (members.isEmpty() && seeds.isEmpty()) {
             throw missing(
                     MEMBERS,
-                    "nobody is named that founds the group",
+                    "no initial members are named",
                     "Set " + MEMBERS + " alike on every member, for instance to"
                             + " n1=host1:7001,n2=host2:7001,n3=host3:7001. To join a group that exists, set"
                             + " reactor-raft.join to the addresses of its members.");
@@ -91,7 +91,7 @@ record NodePlace(
                     ID,
                     "'" + id + "' is not among the members " + String.join(", ", members),
                     "Set " + ID + " to the id of one of " + MEMBERS + ", or add this node to that list on every member"
-                            + " before the group is founded. To join a group that exists, set reactor-raft.join.",
+                            + " before the bootstrap. To join a group that exists, set reactor-raft.join.",
                     null);
         }
         return new NodePlace(id.trim(), members, seeds, tidy(properties.address()), tidy(properties.listen()));
@@ -121,14 +121,14 @@ record NodePlace(
         if (!properties.members().isEmpty()) {
             throw new InvalidRaftPropertyException(
                     MEMBERS,
-                    "the founders are given twice, here and by reactor-raft.dns.service",
+                    "the initial members are given twice, here and by reactor-raft.dns.service",
                     "Remove one of the two.",
                     null);
         }
         RaftProperties.Dns dns = properties.dns();
         if (dns.founders() < 1) {
             throw new InvalidRaftPropertyException(
-                    "reactor-raft.dns.founders", "a group has at least one founder", "Set it to 3 or 5.", null);
+                    "reactor-raft.dns.founders", "a group has at least one initial member", "Set it to 3 or 5.", null);
         }
         String id = properties.id() == null || properties.id().isBlank()
                 ? hostName.get()

@@ -14,14 +14,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param id Id of this member, unique in the group and the same after each restart.
  * @param members Members that found the group, each as id=host:port; the same ids on every one of them. Later, where they may be
  *     found.
- * @param foundWithout Ids of founding members that were lost before the group was ever founded. The others found it without them.
+ * @param foundWithout Ids of initial members that were lost before the bootstrap. The others bootstrap the group without them.
  * @param dataDir Directory of this node's log and snapshots. No other node may use it.
  * @param address Address at which other members reach this node, as host:port. Default: its address in the list of members.
  * @param listen Address on which this node listens, as host:port. Default: its own address.
  * @param clusterId Name that keeps clusters apart. Members refuse a node of another cluster.
  * @param groupId Name that keeps the groups of one cluster apart.
  * @param join Addresses of members, each as host:port, that let this node join an existing group. Read only while the data
- *     directory is empty, and only if this node is not among the founding members.
+ *     directory is empty, and only if this node is not among the initial members.
  * @param learner Whether this node joins without a vote.
  * @param tags Facts about this node that every member may read, for instance its URL.
  * @param startTimeout How long the start of the application waits until the log is recovered and the port is open.
@@ -29,7 +29,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     node cannot start again in the same process, and nothing else would restart it.
  * @param exitOnRemoval Whether the application exits with code 0 when its node is removed from the group.
  * @param ssl Encryption between the members.
- * @param dns Founding members by their names in DNS, instead of a list of members.
+ * @param dns Initial members by their names in DNS, instead of a list of members.
  */
 @ConfigurationProperties("reactor-raft")
 public record RaftProperties(
@@ -60,11 +60,11 @@ public record RaftProperties(
     public record Ssl(@Nullable String bundle) {}
 
     /**
-     * Founding members by their names in DNS, as a Kubernetes StatefulSet gives them: orders-0.orders-raft, orders-1.orders-raft
+     * Initial members by their names in DNS, as a Kubernetes StatefulSet gives them: orders-0.orders-raft, orders-1.orders-raft
      * and so on.
      *
      * @param service Name of the headless service that governs the StatefulSet.
-     * @param founders Number of members that found the group. It is founded once all of them have answered.
+     * @param founders Number of initial members. The bootstrap waits until all of them have answered.
      * @param port Port of each member for its peers.
      */
     public record Dns(

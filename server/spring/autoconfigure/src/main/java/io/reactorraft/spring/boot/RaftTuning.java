@@ -10,7 +10,7 @@ import org.springframework.util.unit.DataSize;
  * Times and limits of the node, as {@link io.reactorraft.RaftConfig} has them. The defaults suit a group in one data centre.
  *
  * @param heartbeatInterval Interval between the heartbeats of a leader.
- * @param electionTimeout Time without a heartbeat after which a follower stands for election. At least three heartbeat
+ * @param electionTimeout Time without a heartbeat after which a follower campaigns. At least three heartbeat
  *     intervals.
  * @param requestTimeout Time after which a proposal or read without an outcome fails.
  * @param stopGrace Longest time that stopping the node takes.

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.springframework.context.SmartLifecycle;
 
-/** Stands for the leaderships of all roles while the application runs. */
+/** Campaigns for the leaderships of all roles while the application runs. */
 final class RoleLeaderships implements SmartLifecycle {
     private final List<String> names;
     private final Function<String, RoleLeadership> toRole;

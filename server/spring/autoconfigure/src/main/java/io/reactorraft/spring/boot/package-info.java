@@ -20,7 +20,7 @@
  *
  * <h2>The client: {@code RaftClientAutoConfiguration}</h2>
  *
- * <p>{@code internal.client} makes the client and the application's leadership. {@code ClientLifecycle} stands for the leaderships, and
+ * <p>{@code internal.client} makes the client and the application's leadership. {@code ClientLifecycle} campaigns for the leaderships, and
  * gives them up.
  *
  * <h2>Jobs</h2>

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A scheduled job on three instances, of which the one that has it is killed, then paused, then cut off from the others. */
 @Tag("campaign")
 class FaultyJobTest {
-    /** With the default timeout of 1 s, a follower stands for election after 2 s at the latest. */
+    /** With the default timeout of 1 s, a follower campaigns after 2 s at the latest. */
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
     private static final Duration LONGEST_PAUSE = RecordedJob.SESSION.plus(ELECTION.multipliedBy(2));

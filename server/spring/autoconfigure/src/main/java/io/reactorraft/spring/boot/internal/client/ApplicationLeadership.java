@@ -113,7 +113,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     private Disposable candidacy() {
         return election.get()
                 .whileLeader(grant -> Flux.using(() -> begin(grant), begun -> Flux.never(), this::end))
-                .retryWhen(again("stand for"))
+                .retryWhen(again("campaign for"))
                 .subscribe();
     }
 

@@ -67,7 +67,7 @@ public final class JobLeadership implements NamedLeaderships.Candidate {
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_PAUSE)
                         .maxBackoff(LONGEST_PAUSE)
                         .doBeforeRetry(retry -> LOG.warn(
-                                "This instance cannot stand for the leadership '{}', and tries again: {}",
+                                "This instance cannot campaign for the leadership '{}', and tries again: {}",
                                 name,
                                 retry.failure().getMessage())))
                 .subscribe());
