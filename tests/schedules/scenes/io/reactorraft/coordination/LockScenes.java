@@ -114,8 +114,9 @@ public final class LockScenes {
         OneMember group = new OneMember();
         OneThread thread = new OneThread();
         OneThread signals = new OneThread();
-        Owner owner = new Owner(group, new Workers(thread, signals, () -> 0), Duration.ofSeconds(15), 10);
-        group.state.listen(owner);
+        Workers workers = new Workers(thread, signals, () -> 0);
+        Duration sessionTime = Duration.ofSeconds(15);
+        Owner owner = new Owner(new ReplicaBackend(group, workers, sessionTime), workers, sessionTime, 10);
         owner.start();
         ThreadHolds holds = new ThreadHolds(owner);
         AtomicInteger inside = new AtomicInteger();
