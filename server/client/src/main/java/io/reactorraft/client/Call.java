@@ -9,6 +9,7 @@ final class Call {
     private final Effect effect;
     private volatile boolean underWay;
     private volatile boolean unknown;
+    private volatile boolean concluded;
     private volatile @Nullable Failure lastFailure;
 
     /** What a second copy of the request would do. */
@@ -27,12 +28,18 @@ final class Call {
 
     /** Marks the request that has the effect, among all that a try asks of a server. */
     <T> Mono<T> sending(Mono<T> request) {
-        return request.doFirst(() -> underWay = true).doOnError(error -> {
+        return Mono.defer(() -> begin(request)).doOnError(error -> {
             if (!(error instanceof Failure failure) || failure.isUnknown()) {
                 unknown = true;
             }
             underWay = false;
         });
+    }
+
+    /** A timeout may conclude on another thread before its cancel arrives here. Each side writes its flag before it reads the other's. */
+    private <T> Mono<T> begin(Mono<T> request) {
+        underWay = true;
+        return concluded ? Mono.never() : request;
     }
 
     boolean mayHaveTakenEffect() {
@@ -52,6 +59,7 @@ final class Call {
 
     /** What the caller is told. After a try with an unknown outcome, no later refusal proves that nothing was done. */
     Throwable conclude(Throwable error) {
+        concluded = true;
         if (mayHaveTakenEffect()) {
             return new RaftException.OutcomeUnknown(
                     "the change may have been applied, or may be yet: " + error.getMessage());

@@ -1,13 +1,17 @@
 package io.reactorraft.client;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.rsocket.QuietLog;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -15,6 +19,11 @@ import reactor.util.retry.Retry;
 
 /** Tries requests and streams again, on whichever server the client has at the time. Thread-safe. */
 final class Calls {
+    /** A server takes 4,096 requests and streams on one connection. If streams took all places, it would refuse the heartbeats. */
+    static final int MAX_STREAMS = 2_048;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
+
     /** The pause between tries is an eighth of the time spent so far. So a short outage ends soon, and a long one costs little. */
     private static final int PAUSE_SHARE = 8;
 
@@ -26,6 +35,8 @@ final class Calls {
     private final Admission admission;
     private final Scheduler loop;
     private final Duration timeout;
+    private final Semaphore streams = new Semaphore(MAX_STREAMS);
+    private final QuietLog warnings = new QuietLog(LOG, System::nanoTime);
 
     Calls(Connections connections, Admission admission, Scheduler loop, Duration timeout) {
         this.connections = connections;
@@ -101,15 +112,38 @@ final class Calls {
                 .flatMap(connection -> attempt.apply(connection, call).doOnError(error -> blame(connection, error)));
     }
 
-    /** Opens the stream again whenever it completes or breaks. Completes when the client is closed. */
+    /** As {@link #sessionStream}, but fails with {@link RaftException.Overloaded} while too many streams are open. */
     <T> Flux<T> stream(Function<Connection, Flux<T>> open) {
+        return Flux.using(this::takePlace, taken -> sessionStream(open), Semaphore::release);
+    }
+
+    private Semaphore takePlace() {
+        if (!streams.tryAcquire()) {
+            String why = "this client has " + MAX_STREAMS
+                    + " watches and other streams open, and opens no more: watch a shorter prefix instead of many keys";
+            warnings.warn("streams", "A stream is refused: " + why);
+            throw new RaftException.Overloaded(why, Duration.ofSeconds(1));
+        }
+        return streams;
+    }
+
+    /** Opens the stream again whenever it completes or breaks. Completes when the client is closed. */
+    <T> Flux<T> sessionStream(Function<Connection, Flux<T>> open) {
         return connections
                 .current()
                 .flatMapMany(connection -> open.apply(connection).doOnError(error -> blame(connection, error)))
+                .doOnError(Failure.class, this::warnIfRefused)
                 .onErrorComplete(error -> error instanceof Failure failure && failure.isTransient())
                 .repeatWhen(ends -> ends.concatMap(end -> Mono.delay(STREAM_PAUSE, loop)))
                 .onErrorMap(Failure.class, Failure::toError)
                 .transform(this::untilClosed);
+    }
+
+    /** The subscriber sees only silence, and the connection looks well. */
+    private void warnIfRefused(Failure failure) {
+        if (failure.isTransient() && !failure.blamesServer()) {
+            warnings.warn("refused", "The server refuses a stream, and the client keeps trying: " + failure.detail());
+        }
     }
 
     <T> Flux<T> untilClosed(Flux<T> stream) {

@@ -105,7 +105,8 @@ final class RemoteBackend implements Backend {
 
     @Override
     public Flux<Answer> follow(Query query) {
-        return stream("coordination.follow", namespace.qualify(query).toByteArray(), this::answer)
+        return calls.stream(
+                        opening("coordination.follow", namespace.qualify(query).toByteArray(), this::answer))
                 .distinctUntilChanged()
                 .onBackpressureLatest();
     }
@@ -114,12 +115,14 @@ final class RemoteBackend implements Backend {
     public Flux<SessionNews> news(long session) {
         Listening listening =
                 Listening.newBuilder().setSession(session).setSecret(secret).build();
-        return stream("coordination.news", listening.toByteArray(), bytes -> parse(SessionNews.parser(), bytes));
+        return calls.sessionStream(
+                opening("coordination.news", listening.toByteArray(), bytes -> parse(SessionNews.parser(), bytes)));
     }
 
-    private <T> Flux<T> stream(String route, byte[] request, Function<byte[], T> reading) {
-        return calls.stream(connection ->
-                upgraded(connection).thenMany(connection.stream(route, request)).map(reading));
+    private static <T> Function<Connection, Flux<T>> opening(
+            String route, byte[] request, Function<byte[], T> reading) {
+        return connection ->
+                upgraded(connection).thenMany(connection.stream(route, request)).map(reading);
     }
 
     @Override

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
@@ -77,6 +79,19 @@ class StreamsTest {
         cluster.on("watch", List.of(refuse("compacted")));
 
         assertThat(failure(keys.watch("", 1).then().toFuture())).isInstanceOf(RevisionUnavailableException.class);
+    }
+
+    @Test
+    void streamsLeaveRoomForTheSession() {
+        cluster.on("watch", List.of(Flux.never()));
+        List<Disposable> open = Stream.generate(() -> keys.watch("").subscribe())
+                .limit(Calls.MAX_STREAMS)
+                .toList();
+
+        assertThat(failure(keys.watch("").then().toFuture())).isInstanceOf(RaftException.Overloaded.class);
+        open.get(0).dispose();
+        assertThat(keys.watch("").then().toFuture()).isNotDone();
+        assertThat(cluster.sent("watch")).hasSize(Calls.MAX_STREAMS + 1);
     }
 
     @Test

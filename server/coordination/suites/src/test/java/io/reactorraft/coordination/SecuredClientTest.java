@@ -10,6 +10,7 @@ import io.reactorraft.client.Change;
 import io.reactorraft.client.Keys;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.client.RaftClientBuilder;
+import io.reactorraft.rsocket.TlsManagers;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.certs.CertificateAuthority;
 import io.reactorraft.server.certs.CertificateAuthority.Issued;
@@ -18,12 +19,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,6 +47,8 @@ class SecuredClientTest {
     private static final String OTHERS = WRITER + " write\n" + READER + " read\ncert:orders write\n";
 
     private static Path files;
+    private static Issued root;
+    private static Issued orders;
     private static Servers servers;
 
     private final List<RaftClient> clients = new CopyOnWriteArrayList<>();
@@ -49,12 +56,12 @@ class SecuredClientTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException, GeneralSecurityException {
         files = directory;
-        Issued root = CertificateAuthority.create("test", DAY);
+        root = CertificateAuthority.create("test", DAY);
         CertificateAuthority authority = new CertificateAuthority(root.certificate(), root.key());
         Issued server = authority.issue("localhost", List.of(Servers.HOST), DAY);
-        Issued client = authority.issue("orders", List.of("orders"), DAY);
-        write("client.pem", client.certificatePem());
-        write("client-key.pem", client.keyPem());
+        orders = authority.issue("orders", List.of("orders"), DAY);
+        write("client.pem", orders.certificatePem());
+        write("client-key.pem", orders.keyPem());
         SecurityFiles.ClientTls tls = new SecurityFiles.ClientTls(
                 write("server.pem", server.certificatePem()),
                 write("server-key.pem", server.keyPem()),
@@ -103,6 +110,36 @@ class SecuredClientTest {
         assertThat(put(trusting().token(() -> WRITER)).block(PATIENCE)).isPositive();
         assertThat(put(trusting().certificate(files.resolve("client.pem"), files.resolve("client-key.pem")))
                         .block(PATIENCE))
+                .isPositive();
+    }
+
+    @Test
+    void keysAndAuthoritiesMayComeFromMemory() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setCertificateEntry("authority", root.certificate());
+        store.setKeyEntry("own", orders.key(), new char[0], new Certificate[] {orders.certificate()});
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(store, new char[0]);
+        TrustManagerFactory authorities = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        authorities.init(store);
+        TlsManagers managers = new TlsManagers(keys, authorities);
+
+        assertThat(put(servers.client().tls(() -> managers)).block(PATIENCE)).isPositive();
+    }
+
+    @Test
+    void aRenewedCertificateCountsFromTheNextConnection() throws GeneralSecurityException, IOException {
+        Issued stranger =
+                new CertificateAuthority(root.certificate(), root.key()).issue("stranger", List.of("stranger"), DAY);
+        RaftClient client = client(trusting()
+                .certificate(write("own.pem", stranger.certificatePem()), write("own-key.pem", stranger.keyPem())));
+        assertRejected(client.ready(), "certificate");
+
+        write("own.pem", orders.certificatePem());
+        write("own-key.pem", orders.keyPem());
+
+        assertThat(client.keys(Codec.utf8()).put("key", "value").retry().block(PATIENCE))
                 .isPositive();
     }
 
