@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.FencedLock;
+import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.SharedMap;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import reactor.core.Disposable;
@@ -20,9 +22,9 @@ import reactor.core.publisher.Mono;
 
 /**
  * Watches the application's calls of a {@link Coordination}, and of the locks, leaderships and maps that it hands out. So {@link
- * EarlyStart} learns that a bean waits, and {@link LockHolders} learns who holds a lock.
+ * EarlyStart} learns that a bean waits, {@link LockHolders} learns who holds a lock, and {@link LockWaits} measures the wait for it.
  */
-record CoordinationCalls(EarlyStart early, LockHolders holders) {
+record CoordinationCalls(EarlyStart early, LockHolders holders, LockWaits waits) {
     private static final Set<Class<?>> WATCHED = Set.of(FencedLock.class, Election.class, SharedMap.class, Lock.class);
 
     /** An object with the same public interfaces. */
@@ -46,7 +48,9 @@ record CoordinationCalls(EarlyStart early, LockHolders holders) {
                 default -> invoke(target, method, arguments);
             };
         }
-        Object result = invoke(target, method, arguments);
+        Object result = target instanceof FencedLock lock && method.getName().equals("hold") && arguments != null
+                ? hold(lock, arguments[0])
+                : invoke(target, method, arguments);
         if (result instanceof Mono<?> request && early.isNeeded()) {
             return early.ifWaitedFor(request);
         }
@@ -56,12 +60,23 @@ record CoordinationCalls(EarlyStart early, LockHolders holders) {
         return result != null && WATCHED.contains(method.getReturnType()) ? watch(result) : result;
     }
 
+    @SuppressWarnings("unchecked") // the two forms of hold take a Mono or this function
+    private Mono<Object> hold(FencedLock lock, Object work) {
+        return waits.hold(lock, work instanceof Mono<?> mono ? grant -> mono : (Function<Grant, Mono<?>>) work);
+    }
+
     private @Nullable Object lock(Object lock, Method method, Object @Nullable [] arguments) throws Throwable {
-        Object result = early.isNeeded() ? lockEarly(lock, method, arguments) : invoke(lock, method, arguments);
-        if (!Boolean.FALSE.equals(result)) {
-            holders.locked();
+        LockWaits.Wait wait = waits.begin();
+        try {
+            Object result = early.isNeeded() ? lockEarly(lock, method, arguments) : invoke(lock, method, arguments);
+            if (!Boolean.FALSE.equals(result)) {
+                holders.locked();
+                wait.end(true);
+            }
+            return result;
+        } finally {
+            wait.end(false);
         }
-        return result;
     }
 
     private @Nullable Object lockEarly(Object lock, Method method, Object @Nullable [] arguments) throws Throwable {

@@ -87,7 +87,7 @@ public class RaftCoordinationAutoConfiguration {
         runner.ifAvailable(made -> {});
         LockHolders holders = new LockHolders();
         shutdown.beforeNodeStops(() -> holders.awaitUnlocks(shutdown.grace()));
-        return new CoordinationCalls(early, holders);
+        return new CoordinationCalls(early, holders, new LockWaits());
     }
 
     /** For methods with {@code @LeaderOnly("name")}. */

@@ -8,6 +8,7 @@ import io.reactorraft.spring.boot.internal.jobs.RememberedJobs;
 import io.reactorraft.spring.boot.internal.monitoring.CallMeters;
 import io.reactorraft.spring.boot.internal.monitoring.JobMeters;
 import io.reactorraft.spring.boot.internal.monitoring.JobsEndpoint;
+import io.reactorraft.spring.boot.internal.monitoring.LockMeters;
 import io.reactorraft.spring.boot.internal.monitoring.OverdueJobs;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -22,7 +23,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import reactor.core.publisher.Mono;
 
-/** Adds the meters of {@code @LeaderOnly} methods and jobs, and {@code /actuator/raftjobs} where the application exposes it. */
+/** Adds the meters of {@code @LeaderOnly} methods, jobs and locks, and {@code /actuator/raftjobs} where the application exposes it. */
 @AutoConfiguration(
         after = RaftJobsAutoConfiguration.class,
         afterName = {
@@ -63,6 +64,21 @@ public class RaftJobsActuatorAutoConfiguration {
         OverdueJobs raftOverdueJobs(MeterRegistry registry, Coordination coordination) {
             return new OverdueJobs(
                     registry, Mono.defer(() -> coordination.admin().jobs()));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({MeterRegistry.class, Coordination.class})
+    @ConditionalOnSingleCandidate(MeterRegistry.class)
+    @ConditionalOnBean(CoordinationCalls.class)
+    static class LockMetersConfiguration {
+
+        @Bean
+        @Lazy(false)
+        LockMeters raftLockMeters(MeterRegistry registry, CoordinationCalls calls) {
+            LockMeters meters = new LockMeters(registry);
+            calls.waits().listen(meters::waited);
+            return meters;
         }
     }
 

@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.jobs.JobListener;
 import io.reactorraft.spring.boot.internal.jobs.LeaderGuards;
@@ -59,6 +60,7 @@ public class RaftJobsAutoConfiguration {
         RememberedJobs raftRememberedJobs(
                 Coordination coordination,
                 RaftLeadership leadership,
+                Instance instance,
                 LeaderOnlyProcessor leaderOnly,
                 ObjectProvider<RaftNode<?, ?>> node,
                 ObjectProvider<JobListener> listeners) {
@@ -71,6 +73,7 @@ public class RaftJobsAutoConfiguration {
                     member == null
                             ? remembers
                             : lacksThePart(member).flatMap(lacks -> lacks ? Mono.just(false) : remembers),
+                    instance.form() == Form.FIXED,
                     listeners.orderedStream().toList());
         }
 

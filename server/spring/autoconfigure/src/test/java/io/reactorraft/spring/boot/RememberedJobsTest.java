@@ -8,14 +8,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.FencedLock;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import io.reactorraft.testkit.TestRaft;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -29,7 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -198,6 +205,8 @@ class RememberedJobsTest {
                 .run(context -> {
                     assertThat(nextOf("suspending").firing).isEmpty();
                     assertThat(jobs(context)).isEmpty();
+                    assertThat(context.getBean(ScheduledTaskHolder.class))
+                            .isExactlyInstanceOf(ScheduledAnnotationBeanPostProcessor.class);
 
                     context.getBean(TestRaft.class).moveLeadershipTo("n2");
                     var calls = context.getBean(MeterRegistry.class)
@@ -264,6 +273,89 @@ class RememberedJobsTest {
             JobStatus lenient =
                     await(context, "job.lenient", job -> job.counts().merged() >= 2);
             assertThat(lenient.counts().missed()).isZero();
+        });
+    }
+
+    class Late {
+        @LeaderOnly
+        @Scheduled(cron = "* * * * * *")
+        void run() {
+            seen.add(new Seen("late", CurrentFiring.get()));
+        }
+
+        @Scheduled(cron = "* * * * * *")
+        void everywhere() {
+            seen.add(new Seen("everywhere", CurrentFiring.get()));
+        }
+    }
+
+    /** The leader stands for an instance whose memory is still off: it may have run each firing, and has claimed none. */
+    @Test
+    void withFixedMembersNoFiringFromBeforeTheFirstOwnerIsMadeUp() {
+        JobApplication.withMemory()
+                .withBean("late", Late.class, Late::new, bean -> bean.setLazyInit(true))
+                .run(context -> {
+                    context.getBean(TestRaft.class).moveLeadershipTo("n2");
+                    Awaitility.await()
+                            .atMost(Soon.LIMIT)
+                            .until(() -> !context.getBean(RaftLeadership.class).isLeader());
+                    context.getBean("late");
+                    nextOf("everywhere");
+                    nextOf("everywhere");
+                    assertThat(jobs(context)).isEmpty();
+
+                    Instant handover = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+                    context.getBean(TestRaft.class).gainLeadership();
+                    assertThat(nextOf("late").firing.orElseThrow().scheduledTime())
+                            .isAfter(handover);
+                });
+    }
+
+    @Test
+    void aSchedulingConfigurerKeepsItsSchedulerAndItsTasks() {
+        SimpleAsyncTaskScheduler own = new SimpleAsyncTaskScheduler();
+        own.setThreadNamePrefix("own");
+        SchedulingConfigurer configurer = tasks -> {
+            tasks.setScheduler(own);
+            tasks.addFixedDelayTask(() -> seen.add(new Seen("added", CurrentFiring.get())), Duration.ofMillis(200));
+        };
+        try (own) {
+            JobApplication.withMemory()
+                    .withBean("late", Late.class, Late::new)
+                    .withBean(SchedulingConfigurer.class, () -> configurer)
+                    .run(context -> {
+                        assertThat(nextOf("added").firing).isEmpty();
+                        Seen job = nextOf("late");
+                        assertThat(job.firing).isPresent();
+                        assertThat(job.thread).startsWith("own");
+                        assertThat(context.getBean(ScheduledTaskHolder.class).getScheduledTasks())
+                                .hasSize(3)
+                                .anyMatch(task -> task.toString().endsWith("Late.run"));
+                    });
+        }
+    }
+
+    @Test
+    void waitsForLocksAreTimed() {
+        JobApplication.withMemory().withBean(SimpleMeterRegistry.class).run(context -> {
+            FencedLock lock = context.getBean(Coordination.class).lock("stock");
+            assertThat(lock.hold(Mono.just("held")).block(Soon.LIMIT)).isEqualTo("held");
+            lock.blocking().lock();
+            try {
+                lock.hold(grant -> Mono.empty()).subscribe().dispose();
+                assertThat(CompletableFuture.supplyAsync(() -> lock.blocking().tryLock()))
+                        .succeedsWithin(Soon.LIMIT)
+                        .isEqualTo(false);
+            } finally {
+                lock.blocking().unlock();
+            }
+
+            for (String result : List.of("granted", "not_granted")) {
+                var waits = context.getBean(MeterRegistry.class).get("raft.lock.waits");
+                assertThat(waits.tag("result", result).timer().count())
+                        .as(result)
+                        .isEqualTo(2);
+            }
         });
     }
 

@@ -27,19 +27,25 @@ public final class RememberedJobs {
     private final RaftLeadership leadership;
     private final LeaderGuards guards;
     private final JobMemory memory;
+    private final boolean othersMayNotClaim;
     private final List<JobListener> listeners;
 
-    /** @param remembers asks the group whether it remembers jobs, and never gives a stale false */
+    /**
+     * @param remembers asks the group whether it remembers jobs, and never gives a stale false
+     * @param othersMayNotClaim whether other instances may have the memory switched off, as in the rollout that switches it on
+     */
     public RememberedJobs(
             Coordination coordination,
             RaftLeadership leadership,
             LeaderGuards guards,
             Mono<Boolean> remembers,
+            boolean othersMayNotClaim,
             List<JobListener> listeners) {
         this.coordination = coordination;
         this.leadership = leadership;
         this.guards = guards;
         this.memory = new JobMemory(remembers);
+        this.othersMayNotClaim = othersMayNotClaim;
         this.listeners = listeners;
     }
 
@@ -65,7 +71,8 @@ public final class RememberedJobs {
         MethodRuns runs = new MethodRuns(method, guard, spring);
 
         listeners.forEach(listener -> listener.started(job));
-        Mono<Void> ended = Flux.defer(() -> coordination.schedule(job, runs::run))
+        Mono<Boolean> mayEnter = mayEnter(name).takeUntilOther(end).cache();
+        Mono<Void> ended = mayEnter.flatMapMany(yes -> coordination.schedule(job, runs::run))
                 .doOnNext(event -> listeners.forEach(listener -> listener.happened(event)))
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_PAUSE)
                         .maxBackoff(LONGEST_PAUSE)
@@ -80,13 +87,28 @@ public final class RememberedJobs {
 
         Disposable switching = memory.begun(guard.calls().closing())
                 .doOnSuccess(begun -> cancelTimer.run())
-                .then(Mono.delay(OVERLAP))
+                .then(mayEnter)
+                .delayElement(OVERLAP)
                 .subscribe(later -> guards.leaveToJobs(method.leadership()));
         end.subscribe(nothing -> {}, impossible -> {}, () -> {
             switching.dispose();
             cancelTimer.run();
             guards.removeJob(method.leadership());
         });
+    }
+
+    /**
+     * Emits when this instance may enter the job in the group's memory. An owner without the memory runs firings and claims none. If the
+     * group knew the job meanwhile, the next owner would make those firings up. So only an instance that has led enters the job.
+     */
+    private Mono<Boolean> mayEnter(String name) {
+        if (!othersMayNotClaim) {
+            return Mono.just(true);
+        }
+        Flux<Boolean> leads = Flux.defer(() -> name.isEmpty()
+                ? leadership.changes().map(Leadership::leading)
+                : coordination.leadership(name).whileLeader(grant -> Mono.just(true)));
+        return leads.filter(now -> now).next().retryWhen(Retry.fixedDelay(Long.MAX_VALUE, FIRST_PAUSE));
     }
 
     /** A planned handover waits for the open run, and must not meet the next. */
