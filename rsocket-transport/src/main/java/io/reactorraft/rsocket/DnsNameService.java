@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -27,6 +29,7 @@ import reactor.core.scheduler.Schedulers;
 public final class DnsNameService implements NameService {
 
     private final Path resolverFile;
+    private final Supplier<HostsFileEntriesProvider> hostsOfMachine;
     private final @Nullable String onlyHostsFile;
     private final DnsQueries queries;
 
@@ -34,12 +37,18 @@ public final class DnsNameService implements NameService {
     public DnsNameService() {
         this(
                 Path.of("/etc/resolv.conf"),
+                () -> HostsFileEntriesProvider.parser().parseSilently(),
                 System.getProperty("jdk.net.hosts.file"),
                 new DnsQueries(DnsServerAddressStreamProviders::platformDefault));
     }
 
-    DnsNameService(Path resolverFile, @Nullable String onlyHostsFile, DnsQueries queries) {
+    DnsNameService(
+            Path resolverFile,
+            Supplier<HostsFileEntriesProvider> hostsOfMachine,
+            @Nullable String onlyHostsFile,
+            DnsQueries queries) {
         this.resolverFile = resolverFile;
+        this.hostsOfMachine = hostsOfMachine;
         this.onlyHostsFile = onlyHostsFile;
         this.queries = queries;
     }
@@ -47,16 +56,27 @@ public final class DnsNameService implements NameService {
     @Override
     public Mono<List<String>> lookUp(String name) {
         return Mono.fromCallable(() -> inHostsFile(name))
-                .flatMap(found -> !found.isEmpty() || onlyHostsFile != null ? Mono.just(found) : inDns(name))
+                .flatMap(found -> isWhole(found)
+                        ? Mono.just(found)
+                        : inDns(name)
+                                .map(more -> Stream.concat(found.stream(), more.stream())
+                                        .toList()))
                 .map(found ->
                         found.stream().map(NetUtil::toAddressString).distinct().toList())
                 .subscribeOn(Schedulers.boundedElastic());
     }
 
+    /** A container whose host name is the service's name finds only itself in its hosts file, and would bootstrap a group of its own. */
+    private boolean isWhole(List<InetAddress> inHostsFile) {
+        return onlyHostsFile != null
+                || inHostsFile.size() > 1
+                || inHostsFile.stream().anyMatch(InetAddress::isLoopbackAddress);
+    }
+
     private List<InetAddress> inHostsFile(String name) throws IOException {
         HostsFileEntriesProvider hosts;
         if (onlyHostsFile == null) {
-            hosts = HostsFileEntriesProvider.parser().parseSilently();
+            hosts = hostsOfMachine.get();
         } else if (new File(onlyHostsFile).isFile()) {
             hosts = HostsFileEntriesProvider.parser().parse(new File(onlyHostsFile));
         } else {
@@ -71,6 +91,7 @@ public final class DnsNameService implements NameService {
                 .concatMap(queries::addresses, 0)
                 .filter(found -> !found.isEmpty())
                 .next()
+                .switchIfEmpty(Mono.fromRunnable(queries::returnToFirstServer))
                 .defaultIfEmpty(List.of());
     }
 

@@ -3,6 +3,8 @@ package io.reactorraft.rsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.resolver.HostsFileEntriesProvider;
+import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
 import io.netty.resolver.dns.SingletonDnsServerAddressStreamProvider;
 import io.reactorraft.Discovery;
 import io.reactorraft.rsocket.internal.network.DnsQueries;
@@ -45,6 +47,7 @@ class DnsNameServiceTest {
 
     private final Map<String, List<String>> zone = new ConcurrentHashMap<>();
     private final Map<String, Integer> flags = new ConcurrentHashMap<>();
+    private String hostsOfMachine = "";
     private DatagramSocket server;
     private ServerSocket tcp;
 
@@ -53,7 +56,7 @@ class DnsNameServiceTest {
         int port = FreePorts.one();
         server = new DatagramSocket(port, InetAddress.getLoopbackAddress());
         tcp = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-        new Thread(this::answerAll).start();
+        new Thread(() -> answerAll(server, zone, flags)).start();
     }
 
     @AfterEach
@@ -62,12 +65,12 @@ class DnsNameServiceTest {
         tcp.close();
     }
 
-    private void answerAll() {
+    private static void answerAll(DatagramSocket server, Map<String, List<String>> zone, Map<String, Integer> flags) {
         try {
             while (true) {
                 DatagramPacket query = new DatagramPacket(new byte[512], 512);
                 server.receive(query);
-                ByteBuffer answer = answer(ByteBuffer.wrap(query.getData()));
+                ByteBuffer answer = answer(ByteBuffer.wrap(query.getData()), zone, flags);
                 server.send(new DatagramPacket(answer.array(), answer.position(), query.getSocketAddress()));
             }
         } catch (IOException closed) {
@@ -76,7 +79,8 @@ class DnsNameServiceTest {
     }
 
     /** RFC 1035, section 4.1. Records live for an hour, which a cache would believe. */
-    private ByteBuffer answer(ByteBuffer query) throws IOException {
+    private static ByteBuffer answer(ByteBuffer query, Map<String, List<String>> zone, Map<String, Integer> flags)
+            throws IOException {
         List<String> labels = new ArrayList<>();
         query.position(12);
         for (int length = query.get(); length > 0; length = query.get()) {
@@ -107,10 +111,16 @@ class DnsNameServiceTest {
 
     private NameService names(String resolverFile, @Nullable Path hosts) throws IOException {
         var own = new SingletonDnsServerAddressStreamProvider((InetSocketAddress) server.getLocalSocketAddress());
+        return names(resolverFile, hosts, new DnsQueries(() -> own));
+    }
+
+    private NameService names(String resolverFile, @Nullable Path hosts, DnsQueries queries) throws IOException {
+        Path ofMachine = Files.writeString(directory.resolve("etc-hosts"), hostsOfMachine);
         return new DnsNameService(
                 Files.writeString(directory.resolve("resolv.conf"), resolverFile),
+                () -> HostsFileEntriesProvider.parser().parseSilently(ofMachine.toFile()),
                 hosts == null ? null : hosts.toString(),
-                new DnsQueries(() -> own));
+                queries);
     }
 
     private static @Nullable List<String> lookUp(NameService names, String name) {
@@ -143,6 +153,46 @@ class DnsNameServiceTest {
 
         flags.put("orders.second.example", TRUNCATED); // and nobody accepts the connection
         assertThatThrownBy(() -> lookUp(names, "orders.second.example")).hasMessageContaining("orders.second.example");
+    }
+
+    @Test
+    void asksNoSearchDomainForTheFullNameOfAService() throws IOException {
+        NameService names = names("search shop.svc.cluster.local corp.example\noptions ndots:5", null);
+        zone.put(FULL, List.of("10.1.0.1"));
+        zone.put(FULL + ".corp.example", List.of("10.9.9.9")); // a wildcard
+
+        assertThat(lookUp(names, FULL)).containsExactly("10.1.0.1");
+    }
+
+    @Test
+    void returnsToTheFirstServerIfTheSecondOneLacksTheName() throws IOException {
+        try (DatagramSocket second = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            new Thread(() -> answerAll(second, Map.of(), Map.of())).start();
+            var both = new SequentialDnsServerAddressStreamProvider(
+                    (InetSocketAddress) server.getLocalSocketAddress(),
+                    (InetSocketAddress) second.getLocalSocketAddress());
+            NameService names = names(OF_A_POD, null, new DnsQueries(() -> both));
+            zone.put(FULL, List.of("10.1.0.1"));
+            flags.put(FULL, SERVER_FAILURE);
+            assertThatThrownBy(() -> lookUp(names, "orders-raft")).hasMessageContaining("ServFail");
+            flags.clear();
+
+            assertThat(lookUp(names, "orders-raft")).as("of the second server").isEmpty();
+            assertThat(lookUp(names, "orders-raft")).containsExactly("10.1.0.1");
+        }
+    }
+
+    @Test
+    void doesNotTakeTheHostNameOfAContainerForTheWholeService() throws IOException {
+        hostsOfMachine = "127.0.0.1 localhost\n10.1.0.1 orders\n10.2.0.1 machines\n10.2.0.2 machines\n";
+        NameService names = names("options ndots:0", null);
+        zone.put("orders", List.of("10.1.0.2", "10.1.0.1"));
+        assertThat(lookUp(names, "orders")).containsExactly("10.1.0.1", "10.1.0.2");
+
+        List.of("orders", "localhost", "machines").forEach(name -> flags.put(name, SERVER_FAILURE));
+        assertThatThrownBy(() -> lookUp(names, "orders")).hasMessageContaining("ServFail");
+        assertThat(lookUp(names, "localhost")).containsExactly("127.0.0.1");
+        assertThat(lookUp(names, "machines")).containsExactly("10.2.0.1", "10.2.0.2");
     }
 
     @Test

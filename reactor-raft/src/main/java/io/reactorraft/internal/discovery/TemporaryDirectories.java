@@ -65,6 +65,8 @@ public final class TemporaryDirectories implements Workspace {
     @Override
     public Mono<Path> create(String id) {
         return Mono.fromCallable(() -> createNow(id))
+                // The node tries again each second, and must not leave an open file behind each time.
+                .onErrorResume(error -> remove(id).onErrorComplete().then(Mono.error(error)))
                 .onErrorMap(
                         IOException.class,
                         error -> new StartRefusedException(

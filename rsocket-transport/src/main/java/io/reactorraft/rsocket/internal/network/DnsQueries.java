@@ -63,6 +63,11 @@ public final class DnsQueries {
                 .subscribeOn(Schedulers.boundedElastic());
     }
 
+    /** For a name that was not found. A later server may be a public one, which never fails and never knows the name. */
+    public void returnToFirstServer() {
+        failures.set(0);
+    }
+
     private InetSocketAddress server(String name) {
         DnsServerAddressStream stream = servers.get().nameServerAddressStream(name);
         List<InetSocketAddress> all = new ArrayList<>();

@@ -83,13 +83,13 @@ public record SearchDomains(List<String> domains, int dots) {
         return spellings;
     }
 
-    /** The full name of {@code service}, {@code service.namespace} or {@code service.namespace.svc} of this pod's namespace; else null. */
+    /** The full name of a service of this pod's namespace, from {@code service} or any longer name; else null. */
     private @Nullable String ofService(String name) {
         if (domains.isEmpty() || !OF_A_POD.matcher(domains.get(0)).matches() || name.endsWith(".")) {
             return null;
         }
         String full = labels(name).get(0) + "." + domains.get(0);
-        return full.startsWith(name + ".") ? full : null;
+        return (full + ".").startsWith(name + ".") ? full : null;
     }
 
     private static List<String> labels(String name) {

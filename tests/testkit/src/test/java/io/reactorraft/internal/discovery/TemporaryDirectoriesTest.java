@@ -18,6 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
@@ -60,6 +62,24 @@ class TemporaryDirectoriesTest {
 
         assertThatThrownBy(() -> new TemporaryDirectories(file).create(ID).block(LIMIT))
                 .hasMessageContainingAll(file.toString(), "writable volume");
+    }
+
+    /** As on a full volume, the directory can be made and its file cannot: a path has 4,095 characters at most. */
+    @EnabledOnOs(OS.LINUX)
+    @Test
+    void thatAreHalfMadeAreRemoved() {
+        Path data = Objects.requireNonNull(
+                new TemporaryDirectories(parent).create(ID).block(LIMIT));
+        int length = 4_095 - data.toString().length() + parent.toString().length() + "/data".length();
+        Path deep = parent;
+        while (length - deep.toString().length() > 250) {
+            deep = deep.resolve("d".repeat(200));
+        }
+        Path full = deep.resolve("d".repeat(length - deep.toString().length() - 1));
+
+        assertThatThrownBy(() -> new TemporaryDirectories(full).create(ID).block(LIMIT))
+                .hasMessageContaining("owner");
+        assertThat(full).isEmptyDirectory();
     }
 
     @Test
