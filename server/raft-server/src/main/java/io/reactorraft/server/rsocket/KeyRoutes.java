@@ -76,8 +76,13 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
         Replica replica = gate.pass();
         request.only(Set.of("key", "consistency", "revision"));
         Key key = key(request);
-        return Operations.get(replica, key, at(request), timeout)
+        return paced(Operations.get(replica, key, at(request), timeout))
                 .map(found -> Documents.entry(key.bytes(), found, found.revision()));
+    }
+
+    /** A client with many reads under way must not be cut off for the answers that wait for it. It would only ask for them again. */
+    private <T> Mono<T> paced(Mono<T> read) {
+        return client.connection().paced(read.flux()).single();
     }
 
     private static Operations.At at(Request request) {
@@ -91,11 +96,8 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
         String last = request.text("after");
         ByteString after = last == null ? null : ByteString.copyFromUtf8(last);
         int limit = Operations.pageLimit(request.number("limit", 1));
-        // Paced, so that a client with many ranges under way is not cut off for the pages that wait for it.
-        return client.connection()
-                .paced(Operations.view(replica, at(request), timeout).flux())
-                .map(view -> Documents.page(view.revision(), view.range(prefix, after, limit, MAX_PAGE_BYTES)))
-                .single();
+        return paced(Operations.view(replica, at(request), timeout))
+                .map(view -> Documents.page(view.revision(), view.range(prefix, after, limit, MAX_PAGE_BYTES)));
     }
 
     private Mono<ObjectNode> put(Request request) {

@@ -52,6 +52,17 @@ class ClientConnectionTest {
     }
 
     @Test
+    void aClientForWhichTooMuchWaitsIsCutOff() throws IOException {
+        try (Pair stalled = new Pair(Duration.ofDays(1))) {
+            for (long sent = 0; sent < 2 * ClientConnection.MAX_BACKLOG_BYTES; sent += WAITING_BYTES) {
+                stalled.fill();
+            }
+            stalled.server.onClose().onErrorComplete().block(SOON);
+            assertThat(stalled.server.isDisposed()).isTrue();
+        }
+    }
+
+    @Test
     void aClientThatDoesNotSendTheRestOfARequestIsCutOff() throws IOException {
         Duration patience = Duration.ofMillis(50);
         try (Pair idle = new Pair(patience);

@@ -271,10 +271,10 @@ class RSocketClientsTest {
     }
 
     @Test
-    void aClientThatAsksAndDoesNotReadIsCutOff() throws IOException {
+    void answersToManyReadsGoAsFastAsTheirClientReads() throws IOException {
         put("large");
         try (Socket socket = rawClient()) {
-            int asked = 60;
+            int asked = 30;
             for (int n = 0; n < asked; n++) {
                 ByteBuf key = Unpooled.copiedBuffer("{\"key\":\"large\"}", StandardCharsets.UTF_8);
                 send(
@@ -282,9 +282,13 @@ class RSocketClientsTest {
                         RequestResponseFrameCodec.encode(
                                 ByteBufAllocator.DEFAULT, 1 + 2 * n, false, composite("kv.get", null), key));
             }
-            Flux.interval(Duration.ofMillis(5))
-                    .filter(tick -> gate.connections().open() == 0)
-                    .blockFirst(SOON);
+            Mono.delay(Duration.ofSeconds(1)).block(); // in which a server without a pace would cut it off
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            long read = 0;
+            while (read < asked * (4L * MIB / 3)) {
+                read += nextFrame(in).length;
+            }
+            assertThat(gate.connections().open()).isOne();
         }
     }
 
