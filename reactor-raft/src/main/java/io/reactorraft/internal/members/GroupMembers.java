@@ -30,7 +30,7 @@ import reactor.util.retry.Retry;
 public final class GroupMembers {
 
     /** A member with this tag lets only nodes join that have it, too. The tag's value tells the others why. */
-    private static final String EXCLUSIVE = "exclusive";
+    private static final String EXCLUSIVE = "reactor-raft.exclusive";
 
     private final NodeContext node;
     private final NodeSettings settings;

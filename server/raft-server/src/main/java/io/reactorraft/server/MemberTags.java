@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** What a member tells the other members of itself. They pass its addresses on to clients. */
 final class MemberTags {
 
-    /** A member with the tag {@code exclusive} refuses a newcomer without that tag, and tells it the value. */
+    /** A member with the tag {@code reactor-raft.exclusive} refuses a newcomer without that tag, and tells it the value. */
     private static final String NOT_FOR_APPLICATIONS =
             "this is a cluster of raft-server, and an application cannot be its member."
                     + " Use reactor-raft-client with the servers' RSocket addresses, in Spring with reactor-raft.servers";
@@ -17,7 +17,7 @@ final class MemberTags {
 
     /** The two addresses have the ports that were bound. */
     static Map<String, String> of(ServerConfig config, HostPort http, @Nullable HostPort rsocket) {
-        Map<String, String> tags = new TreeMap<>(Map.of("exclusive", NOT_FOR_APPLICATIONS));
+        Map<String, String> tags = new TreeMap<>(Map.of("reactor-raft.exclusive", NOT_FOR_APPLICATIONS));
         HostPort httpAddress = config.httpAdvertise() == null ? http : config.httpAdvertise();
         if (!httpAddress.isWildcard()) {
             tags.put("http", (config.ports().security().clients() == null ? "http://" : "https://") + httpAddress);
