@@ -6,10 +6,13 @@ import io.reactorraft.Leadership;
 import io.reactorraft.Membership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
+import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.SnapshotMeta;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -109,5 +112,20 @@ abstract class WrappedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Long> readIndex(Consistency consistency) {
         return node.readIndex(consistency);
+    }
+
+    @Override
+    public Mono<Void> prepareToStop() {
+        return node.prepareToStop();
+    }
+
+    @Override
+    public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
+        return node.beforeHandover(drain);
+    }
+
+    @Override
+    public Optional<SelfManagedGroup> selfManaged() {
+        return node.selfManaged();
     }
 }

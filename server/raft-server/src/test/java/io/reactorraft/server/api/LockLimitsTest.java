@@ -49,7 +49,7 @@ class LockLimitsTest {
     @Test
     void thereIsOneSessionTooMany() {
         long first = open();
-        for (int i = 1; i < 1_000; i++) {
+        for (int i = 1; i < 10_000; i++) {
             open();
         }
         assertThatThrownBy(this::open).isInstanceOf(RaftException.Overloaded.class);
