@@ -153,6 +153,7 @@ public class NothingIsLeftTest {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("raft-"))
+                .filter(name -> !name.startsWith("raft-dns-")) // all look-ups of a process share it
                 .toList();
     }
 }

@@ -35,7 +35,10 @@ record Leftovers(
                     .sorted()
                     .toList();
             return new Leftovers(
-                    threads.stream().filter(name -> name.startsWith("raft-")).toList(),
+                    threads.stream()
+                            .filter(name -> name.startsWith("raft-"))
+                            .filter(name -> !name.matches("raft-(client|dns)-.*")) // the whole process shares these
+                            .toList(),
                     open().stream()
                             .filter(target -> target.startsWith(folder.toString()))
                             .toList(),

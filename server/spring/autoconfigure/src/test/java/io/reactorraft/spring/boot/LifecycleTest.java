@@ -84,6 +84,7 @@ class LifecycleTest {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("raft"))
+                .filter(name -> !name.matches("raft-(client|dns)-.*")) // the whole process shares these
                 .collect(Collectors.toSet());
     }
 
