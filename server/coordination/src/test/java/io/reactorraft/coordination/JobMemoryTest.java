@@ -159,12 +159,16 @@ class JobMemoryTest {
         Command job = Commands.job(JobCommand.getDefaultInstance());
         StepVerifier.create(gate.propose(job).concatWith(gate.propose(Commands.free("stock", 1))))
                 .expectNext(Results.FIRST_RULES, Results.FIRST_RULES)
-                .verifyComplete();
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
         assertThat(log).containsOnly(Commands.beat(0));
         assertThat(state.hash()).isEqualTo(hash);
 
         version = 2;
-        StepVerifier.create(gate.propose(job)).expectNextMatches(Result::hasJob).verifyComplete();
+        StepVerifier.create(gate.propose(job))
+                .expectNextMatches(Result::hasJob)
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
     }
 
     /** A process learns of its own claim only when the run has ended, and another process may know even less. */
