@@ -129,18 +129,17 @@ class JavaClientCampaignTest {
 
     @Test
     void aCrowdWithASessionAndAWatchEachIsReplacedOneByOne() throws IOException {
-        Deque<Instance> crowd = new ArrayDeque<>();
+        Queue<Instance> crowd = new ConcurrentLinkedQueue<>();
         try {
             printMemory("without the crowd");
-            long revision = tick();
-            for (int i = 0; i < CROWD; i++) {
-                crowd.add(new Instance("old-" + i, revision));
-            }
+            long first = tick();
+            ServerCluster.eachOf(ServerCluster.keys("old", CROWD), id -> crowd.add(new Instance(id, first)));
             printMemory("with " + CROWD + " clients");
+            long revision = first;
             for (int i = 0; i < CROWD; i++) {
                 revision = i % 10 == 0 ? tick() : revision;
-                crowd.add(new Instance("new-" + i, revision));
-                crowd.remove().stop();
+                crowd.add(new Instance("new/" + i, revision));
+                crowd.remove().stop().block(SOON);
             }
             long last = tick();
             members.await(
@@ -154,7 +153,7 @@ class JavaClientCampaignTest {
                             && servers.sum("raft_watchers{") == CROWD);
             printMemory("after all were replaced");
         } finally {
-            crowd.forEach(Instance::stop);
+            Flux.fromIterable(crowd).flatMap(Instance::stop).blockLast(SOON);
         }
     }
 
@@ -195,9 +194,9 @@ class JavaClientCampaignTest {
             held.asMono().block(SOON);
         }
 
-        void stop() {
+        Mono<Void> stop() {
             work.dispose();
-            own.close().block(SOON);
+            return own.close();
         }
     }
 
