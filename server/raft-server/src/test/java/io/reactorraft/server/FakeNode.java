@@ -63,6 +63,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
     private volatile Duration silence = Duration.ZERO;
     private volatile boolean leaseReads;
     private volatile Peer.@Nullable Contact contact;
+    private volatile Peer.@Nullable Standing standing;
     private volatile List<Alarm> alarms = List.of();
     private volatile RaftStatus.Part part = new RaftStatus.Part("coordination", 2, List.of());
     private long index;
@@ -130,6 +131,12 @@ public final class FakeNode implements RaftNode<Command, Result> {
         contact = now;
     }
 
+    /** The other member is reached from now on, and tells where it stands. */
+    public void hearOtherMember() {
+        contact = new Peer.Contact(true, time, null, null, null, null);
+        standing = new Peer.Standing(Role.FOLLOWER, current.term(), null, current.leaderId());
+    }
+
     /** What is wrong with it from now on. */
     public void alarms(Alarm... now) {
         alarms = List.of(now);
@@ -183,7 +190,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
                                 leads ? new Peer.Progress(4, 5, "probe") : null,
                                 null,
                                 contact,
-                                null)),
+                                standing)),
                 alarms,
                 new RaftStatus.Timers(Duration.ofMillis(1_500), leads ? Duration.ofMillis(100) : null),
                 List.of(part),

@@ -28,7 +28,7 @@ public final class NumberedWrites {
 
     /** As {@link Operations#change}, for the commands of writers. */
     public static Mono<Result> change(Replica replica, Command command, Duration timeout) {
-        return RulesInForce.require(replica, "numbered writes", timeout)
+        return RulesInForce.require(replica, "numbered writes", ProblemType.UPGRADE_NEEDED, timeout)
                 .then(Operations.change(replica, command, timeout));
     }
 

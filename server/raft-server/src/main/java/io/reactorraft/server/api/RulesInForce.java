@@ -1,6 +1,7 @@
 package io.reactorraft.server.api;
 
 import io.reactorraft.Consistency;
+import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
 import java.time.Duration;
 import java.util.List;
@@ -25,37 +26,53 @@ public final class RulesInForce {
      * Completes if all members know the commands of the Java client.
      *
      * @param what the client has asked for, in the plural
+     * @param ifUntold the problem while a member has not told its release, as in a cluster that is starting. The client waits at {@link
+     *     ProblemType#NOT_READY}, and does without the commands at {@link ProblemType#UPGRADE_NEEDED}
      */
-    public static Mono<Void> require(Replica replica, String what, Duration timeout) {
+    public static Mono<Void> require(Replica replica, String what, ProblemType ifUntold, Duration timeout) {
         if (version(replica) >= SERVES_CLIENTS) {
             return Mono.empty();
         }
         Mono<Long> caughtUp = replica.node().readIndex(Consistency.LINEARIZABLE); // this member may lag
         return LockAnswers.within(timeout, caughtUp, "the read")
                 .onErrorMap(error -> Problems.of(error, false))
-                .doOnNext(index -> refuseEarlier(part(replica), what))
+                .doOnNext(index -> refuseEarlier(replica.node().status(), what, ifUntold))
                 .then();
     }
 
     /** The version of the coordination that the group follows, as far as this member has applied. */
     static int version(Replica replica) {
-        return part(replica).version();
+        return part(replica.node().status()).version();
     }
 
-    private static void refuseEarlier(RaftStatus.Part part, String what) {
+    private static void refuseEarlier(RaftStatus status, String what, ProblemType ifUntold) {
+        RaftStatus.Part part = part(status);
         if (part.version() >= SERVES_CLIENTS) {
             return;
         }
-        throw part.heldUpBy().isEmpty()
-                ? Problem.notReady("the members are about to agree on " + what)
+        if (part.heldUpBy().isEmpty()) {
+            throw Problem.notReady("the members are about to agree on " + what);
+        }
+        String need = what + " need this release of raft-server on all members. These members ";
+        List<String> earlier = status.peers().stream()
+                .filter(RulesInForce::hasAnswered)
+                .map(peer -> peer.member().id())
+                .filter(part.heldUpBy()::contains)
+                .toList();
+        throw earlier.isEmpty()
+                ? Problem.of(ifUntold, need + "have not answered yet: " + String.join(", ", part.heldUpBy()))
                 : Problem.of(
-                        ProblemType.UPGRADE_NEEDED,
-                        what + " need this release of raft-server on all members. These members run an earlier release,"
-                                + " or cannot be reached: " + String.join(", ", part.heldUpBy()));
+                        ProblemType.UPGRADE_NEEDED, need + "run an earlier release: " + String.join(", ", earlier));
     }
 
-    private static RaftStatus.Part part(Replica replica) {
-        for (RaftStatus.Part part : replica.node().status().parts()) {
+    private static boolean hasAnswered(Peer peer) {
+        return peer.standing() != null
+                && peer.contact() != null
+                && peer.contact().reachable();
+    }
+
+    private static RaftStatus.Part part(RaftStatus status) {
+        for (RaftStatus.Part part : status.parts()) {
             if (part.name().equals(PART)) {
                 return part;
             }

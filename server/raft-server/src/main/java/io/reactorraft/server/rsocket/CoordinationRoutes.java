@@ -107,7 +107,8 @@ record CoordinationRoutes(Readiness gate, Duration timeout, Routes.Client client
 
     private Mono<ClientSessions> sessions() {
         Replica replica = gate.pass();
-        return RulesInForce.require(replica, WHAT, timeout).thenReturn(replica.sessions());
+        return RulesInForce.require(replica, WHAT, ProblemType.NOT_READY, timeout)
+                .thenReturn(replica.sessions());
     }
 
     private static Problem refused(Throwable rejected) {

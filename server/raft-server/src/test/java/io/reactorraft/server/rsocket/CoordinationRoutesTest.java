@@ -257,8 +257,16 @@ class CoordinationRoutesTest {
     @Test
     void anEarlierMemberIsNamed() {
         node.rules(1, "n2");
+        node.hearOtherMember();
         refused(() -> open("alice", ALICE), "upgrade-needed");
-        assertThatThrownBy(() -> follow(HOLDER).blockFirst(SOON)).hasMessageContaining("cannot be reached: n2");
+        assertThatThrownBy(() -> follow(HOLDER).blockFirst(SOON)).hasMessageContaining("earlier release: n2");
+    }
+
+    @Test
+    void aClientWaitsForAMemberThatHasNotStarted() {
+        node.rules(0, "n2");
+        refused(() -> open("alice", ALICE), "not-ready");
+        assertThatThrownBy(() -> follow(HOLDER).blockFirst(SOON)).hasMessageContaining("not answered yet: n2");
     }
 
     @Test
