@@ -135,12 +135,22 @@ final class Listing {
         if (!isMissing) {
             return Optional.empty();
         }
-        String own = address;
-        return alarm("is not listed: " + (own == null ? "no address of this machine is" : own + " is not") + " among "
+        return alarm("is not listed: " + whatIsMissing() + " among "
                 + latest
                 + ", so this instance bootstraps no group. On Kubernetes, the service must be headless, select this pod,"
                 + " and have publishNotReadyAddresses: true. If the list names this instance by another address, set that as"
                 + " its address. Then restart the instance");
+    }
+
+    private String whatIsMissing() {
+        String own = address;
+        if (own != null) {
+            return own + " is not";
+        }
+        String listen = settings.listen();
+        return listen == null
+                ? "no address of this machine is"
+                : "it listens at " + listen + ", and no address of this machine with that port is";
     }
 
     private static Optional<Alarm> alarm(String message) {

@@ -69,6 +69,7 @@ final class Attendance {
             awaitedSinceNanos.putIfAbsent(id, now);
             PeerProgress known = progress.get(id);
             boolean keepsUp = known != null
+                    && !peers.hasHalted(id)
                     && known.state() == ProgressState.REPLICATE
                     && known.match() + MembershipChanges.CAUGHT_UP_ENTRIES >= core.lastIndex();
             all.add(new Candidate(

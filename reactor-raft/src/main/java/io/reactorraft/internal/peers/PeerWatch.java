@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ public final class PeerWatch {
     private final MissingVoters missingVoters;
     private final PeerBroadcaster broadcaster;
     private List<Alarm> alarms = List.of();
+    private Set<String> halted = Set.of();
     private boolean readsBack;
 
     public PeerWatch(
@@ -200,7 +202,12 @@ public final class PeerWatch {
                 .orElse(Standing.getDefaultInstance());
     }
 
-    /** Takes in what peers say of their disks, and what this node knows of them as their leader. Loop only. */
+    /** Whether the peer has said that its state machine has halted. Loop only. */
+    public boolean hasHalted(String peerId) {
+        return halted.contains(peerId);
+    }
+
+    /** Takes in what peers say of their disks and state machines, and what this node knows of them as their leader. Loop only. */
     public void listen(RawNode core, List<PeerStatus> told) {
         told.forEach(peer -> {
             Standing standing = peer.standing();
@@ -208,6 +215,10 @@ public final class PeerWatch {
                 found(core, disks.says(peer.peerId(), standing));
             }
         });
+        halted = told.stream()
+                .filter(peer -> peer.standing() != null && peer.standing().getHaltedIndex() > 0)
+                .map(PeerStatus::peerId)
+                .collect(Collectors.toSet());
         core.progress()
                 .forEach((id, progress) -> disks.acknowledged(id, Math.min(progress.match(), core.commitIndex())));
         disks.keep(

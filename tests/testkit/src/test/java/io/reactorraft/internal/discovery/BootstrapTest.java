@@ -105,6 +105,39 @@ class BootstrapTest {
     }
 
     @Test
+    void askOnlySoManyAddressesAtATimeAndTheOthersInTheirTurn() {
+        IntStream.rangeClosed(0, Questions.MAX_AT_ONCE).forEach(host -> pods.listed.add("10.9.9." + host + ":7001"));
+        pods.hanging.addAll(pods.listed);
+        Pod pod = pods.start();
+
+        pods.until(() -> pod.hangingRequests > 0);
+        assertThat(pod.hangingRequests).isEqualTo(Questions.MAX_AT_ONCE);
+        pods.pass(Questions.PATIENCE);
+        assertThat(pod.hangingRequests).isOne();
+        pods.pass(Questions.PATIENCE);
+
+        assertThat(pod.group().status().waitsFor()).hasSize(Questions.MAX_AT_ONCE + 1);
+    }
+
+    @Test
+    void giveNoVoteToALearnerThatHasHalted() {
+        List<Pod> voters = pods.bootstrap(3);
+        Pod halted = pods.start();
+        pods.awaitGroup(pods.pods);
+        halted.state.isBroken = true;
+        pods.await(pods.leader().node.propose("word"));
+        pods.pass(Deployment.SETTLE);
+
+        voters.stream().filter(pod -> !pod.leads()).findFirst().orElseThrow().kill();
+        pods.pass(Deployment.SETTLE.multipliedBy(3));
+
+        assertThat(pods.leader().node.membership().members())
+                .filteredOn(member -> member.address().equals(halted.address))
+                .singleElement()
+                .matches(Member::learner);
+    }
+
+    @Test
     void forgetAWaiverInTime() {
         pods.listed.addAll(List.of("10.9.9.8:7001", "10.9.9.9:7001"));
         List<Pod> all = List.of(pods.start(), pods.start());

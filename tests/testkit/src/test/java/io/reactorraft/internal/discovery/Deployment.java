@@ -18,6 +18,7 @@ import io.reactorraft.spi.Transport;
 import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.testkit.InMemoryNetwork;
 import io.reactorraft.testkit.InMemorySnapshotStore;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,6 +57,7 @@ final class Deployment {
 
     final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     final Set<String> listed = new TreeSet<>();
+    final Set<Object> hanging = new HashSet<>(); // addresses that take a request and never answer
     final List<Pod> pods = new ArrayList<>();
     final Set<String> directories = new TreeSet<>();
     final Map<String, List<String>> savedFiles = new TreeMap<>();
@@ -75,6 +78,7 @@ final class Deployment {
         final List<Leadership> leaderships = new ArrayList<>();
         final Map<String, Transport> transports = new LinkedHashMap<>();
         Discovery list = () -> Mono.fromSupplier(() -> Set.copyOf(listed));
+        int hangingRequests;
         private boolean isDead;
 
         private Pod(int version) {
@@ -112,9 +116,15 @@ final class Deployment {
         }
 
         private Transport transport(String id) {
-            transports.put(id, network.transport());
+            Transport transport = network.transport();
+            transports.put(id, transport);
             setCuts(network::cut);
-            return Objects.requireNonNull(transports.get(id));
+            return (Transport) Proxy.newProxyInstance(
+                    Transport.class.getClassLoader(),
+                    new Class<?>[] {Transport.class},
+                    (proxy, method, arguments) -> method.getName().equals("request") && hanging.contains(arguments[1])
+                            ? Mono.never().doFirst(() -> hangingRequests++).doOnCancel(() -> hangingRequests--)
+                            : method.invoke(transport, arguments));
         }
 
         SelfManagedGroup group() {

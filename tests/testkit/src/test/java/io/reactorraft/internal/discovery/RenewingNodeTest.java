@@ -219,16 +219,7 @@ class RenewingNodeTest {
     void savesItsStateAndYieldsToAYoungerGroup() {
         List<Pod> older = pods.bootstrap(3);
         pods.await(pods.leader().node.propose("of the older"));
-        Pod younger = pods.add(1);
-        Discovery whole = younger.list;
-        younger.list = () -> Mono.just(Set.of(younger.address));
-        pods.isolate(younger);
-        pods.start(younger);
-        pods.until(younger::leads);
-        pods.await(younger.node.propose("of the younger"));
-
-        younger.list = whole;
-        pods.heal();
+        meetYoungerGroup();
         pods.awaitGroup(pods.pods);
 
         assertThat(pods.pods).allSatisfy(pod -> assertThat(pod.state.words).containsExactly("of the younger"));
@@ -239,5 +230,36 @@ class RenewingNodeTest {
             assertThat(pod.leaderships).extracting(Leadership::term).isSorted();
         });
         assertThat(pods.counts).containsEntry(Metric.STATES_SAVED, 3L);
+    }
+
+    @Test
+    void namesOnlyTheLatestSavedStates() {
+        Pod first = pods.bootstrap(1).get(0);
+        pods.await(first.node.propose("of the older"));
+        for (int yielded = 0; yielded <= KeptMachines.MAX_NAMED_FILES; yielded++) {
+            Pod younger = meetYoungerGroup();
+            pods.awaitGroup(List.of(first, younger));
+            pods.await(younger.node.stop());
+            younger.delete();
+            pods.awaitGroup(List.of(first));
+        }
+
+        assertThat(pods.savedFiles).hasSize(KeptMachines.MAX_NAMED_FILES + 1);
+        assertThat(first.group().status().savedStates()).hasSize(KeptMachines.MAX_NAMED_FILES);
+    }
+
+    /** An instance whose list lies bootstraps a second group, writes to it, and then sees the others. */
+    private Pod meetYoungerGroup() {
+        Pod younger = pods.add(1);
+        Discovery whole = younger.list;
+        younger.list = () -> Mono.just(Set.of(younger.address));
+        pods.isolate(younger);
+        pods.start(younger);
+        pods.until(younger::leads);
+        pods.await(younger.node.propose("of the younger"));
+
+        younger.list = whole;
+        pods.heal();
+        return younger;
     }
 }

@@ -19,6 +19,7 @@ final class Words implements StateMachine<String, String> {
 
     final List<String> words = new ArrayList<>();
     final List<Integer> beginnings = new ArrayList<>();
+    boolean isBroken;
     Mono<Void> endOfRestore = Mono.empty();
     private final int version;
 
@@ -39,7 +40,7 @@ final class Words implements StateMachine<String, String> {
     @Override
     public String apply(Committed<String> entry) {
         words.add(entry.command());
-        if (entry.command().equals("poison")) {
+        if (isBroken || entry.command().equals("poison")) {
             throw new IllegalStateException("poisoned");
         }
         return "version " + entry.version();
