@@ -17,7 +17,9 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * With {@code reactor-raft.enabled=false}, gives beans a leadership and a coordination that hold within this process. Both are lazy, so an
@@ -59,7 +61,12 @@ public class RaftDisabledAutoConfiguration {
         Coordination raftCoordinationOfThisProcess(HiddenNode hidden) {
             LOG.warn("reactor-raft.enabled is false, so locks, leaderships and the map hold within this process only");
             Coordination coordination = Coordination.of(hidden.node());
-            hidden.node().start().then(hidden.node().ready()).block();
+            Mono<Void> start = hidden.node().start().then(hidden.node().ready());
+            if (Schedulers.isInNonBlockingThread()) { // a lazy bean is made by the thread that asks for it first
+                start.subscribe(nothing -> {}, error -> LOG.error("The locks of this process cannot start", error));
+            } else {
+                start.block();
+            }
             return coordination;
         }
     }

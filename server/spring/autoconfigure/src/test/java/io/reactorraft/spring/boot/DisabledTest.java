@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
 
 /** An application with {@code reactor-raft.enabled=false}. */
 class DisabledTest {
@@ -35,6 +37,16 @@ class DisabledTest {
                     .onErrorReturn("refused");
             assertThat(raft.lock("stock").hold(second).block(Soon.LIMIT)).isEqualTo("refused");
         });
+    }
+
+    @Test
+    void theCoordinationCanBeAskedForOnAReactiveThread() {
+        runner.run(context -> StepVerifier.create(Mono.fromSupplier(() -> context.getBean(Coordination.class))
+                        .subscribeOn(Schedulers.parallel())
+                        .flatMap(raft -> raft.lock("stock").hold(Mono.just("held"))))
+                .expectNext("held")
+                .expectComplete()
+                .verify(Soon.LIMIT));
     }
 
     @Test
