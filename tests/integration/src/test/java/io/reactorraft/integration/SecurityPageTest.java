@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,6 +43,7 @@ class SecurityPageTest {
     private Path directory;
 
     private final Map<String, ServerProcess> members = new LinkedHashMap<>();
+    private final Lock clientFiles = new ReentrantLock(true); // a running put trusts the authorities that it has read
     private Namespaces machines;
     private Path home;
 
@@ -102,7 +105,11 @@ class SecurityPageTest {
         underLoad(() -> {
             for (String command : commands(page.substring(authority, next))) {
                 Map<String, Long> before = reloads();
-                done(command);
+                if (command.contains("certs/client/")) {
+                    betweenPuts(command);
+                } else {
+                    done(command);
+                }
                 if (command.contains("scp ")) {
                     awaitReloads(before, 1);
                 }
@@ -199,11 +206,14 @@ class SecurityPageTest {
         List<String> failures = new ArrayList<>();
         Thread writer = new Thread(() -> {
             while (!enough.get()) {
+                clientFiles.lock();
                 try (ServerProcess put =
                         start(STRANGER, home, "raft-server put load x --profile certs/client/profile.yaml")) {
                     if (put.awaitExit(SOON) != 0) {
                         failures.add(put.everything());
                     }
+                } finally {
+                    clientFiles.unlock();
                 }
             }
         });
@@ -215,6 +225,15 @@ class SecurityPageTest {
             join(writer);
         }
         assertThat(failures).isEmpty();
+    }
+
+    private void betweenPuts(String command) {
+        clientFiles.lock();
+        try {
+            done(command);
+        } finally {
+            clientFiles.unlock();
+        }
     }
 
     /** Copies what the page has made anew, member after member. */
