@@ -57,7 +57,8 @@ final class Lies {
         list.hide((asker, address) -> false);
         faults.end();
         recovery.afterFaults();
-        if (groups.size() > 1 && !world.hasEnded()) {
+        // A leader that is cut off may still lead beside its successor in the same group.
+        if (groups.stream().map(GroupBegan::id).distinct().count() > 1 && !world.hasEnded()) {
             GroupBegan youngest = groups.get(groups.size() - 1);
             GroupBegan remains = Objects.requireNonNull(stage.running().get(0).group());
             if (remains.firstTerm() < youngest.firstTerm()) {
