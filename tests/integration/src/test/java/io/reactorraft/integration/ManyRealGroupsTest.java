@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups that share real sockets and a real log, each with a fate of its own. */
@@ -31,6 +32,7 @@ class ManyRealGroupsTest {
 
     @Tag("campaign")
     @Test
+    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
     void fiftyDoNotNoticeEachOther(@TempDir Path directory) {
         run(directory, 50);
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class RollingReplacementTest {
     Path directory;
 
     @Test
+    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
     void allThreeAreReplacedOneAfterAnother() throws InterruptedException {
         try (ServerCluster cluster = ServerCluster.start(directory);
                 WritesOnce load = new WritesOnce(cluster.members());

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ class TwoHistoriesTest {
     Path directory;
 
     @Test
+    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
     void anOlderCopyIsPutBackWhileAnotherMemberWasOff() throws IOException {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             write(cluster, "n1", "a");

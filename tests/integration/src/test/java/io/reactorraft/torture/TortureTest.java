@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class TortureTest {
     private final StringWriter said = new StringWriter();
 
     @Test
+    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
     void nothingIsLostInAFewKills() throws Exception {
         assertThat(torture("kill", "--times", "6", "--seed", "7"))
                 .as("%s", said)
