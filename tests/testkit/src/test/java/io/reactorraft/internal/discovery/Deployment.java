@@ -83,36 +83,49 @@ final class Deployment {
 
         private Pod(int version) {
             state = new Words(version);
+            node = new RenewingNode<>(settings(address, null), services(), Machines.of(state), threads());
+        }
+
+        /** As this process, but without a given address. */
+        Instance instanceThatListensAt(String listen) {
+            return Instance.of(settings(null, listen), services(), Machines.of(state), threads());
+        }
+
+        private InstanceSettings settings(@Nullable String own, @Nullable String listen) {
+            return new InstanceSettings(
+                    "test",
+                    "default",
+                    () -> list.addresses(),
+                    own,
+                    listen,
+                    Map.of(),
+                    RaftConfig.defaults(),
+                    SETTLE,
+                    3,
+                    false);
+        }
+
+        private InstanceServices services() {
+            return new InstanceServices(
+                    this::transport,
+                    id -> new InMemoryLogStore(),
+                    id -> new InMemorySnapshotStore(),
+                    new Disk(),
+                    Deployment.this::count,
+                    Tracing.NONE);
+        }
+
+        private NodeThreads threads() {
             Scheduler cpu = new MortalThreads(time, () -> !isDead);
-            node = new RenewingNode<>(
-                    new InstanceSettings(
-                            "test",
-                            "default",
-                            () -> list.addresses(),
-                            address,
-                            null,
-                            Map.of(),
-                            RaftConfig.defaults(),
-                            SETTLE,
-                            3,
-                            false),
-                    new InstanceServices(
-                            this::transport,
-                            id -> new InMemoryLogStore(),
-                            id -> new InMemorySnapshotStore(),
-                            new Disk(),
-                            Deployment.this::count,
-                            Tracing.NONE),
-                    Machines.of(state),
-                    new NodeThreads(
-                            cpu,
-                            cpu,
-                            cpu,
-                            cpu,
-                            Disposables.never(),
-                            () -> Instant.ofEpochMilli(time.now(TimeUnit.MILLISECONDS)),
-                            () -> time.now(TimeUnit.NANOSECONDS),
-                            pods.size()));
+            return new NodeThreads(
+                    cpu,
+                    cpu,
+                    cpu,
+                    cpu,
+                    Disposables.never(),
+                    () -> Instant.ofEpochMilli(time.now(TimeUnit.MILLISECONDS)),
+                    () -> time.now(TimeUnit.NANOSECONDS),
+                    pods.size());
         }
 
         private Transport transport(String id) {
