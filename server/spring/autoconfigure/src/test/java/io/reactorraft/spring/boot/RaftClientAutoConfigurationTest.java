@@ -32,6 +32,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 /** A client whose server does not run. The starter of the client has the test against a real server. */
 class RaftClientAutoConfigurationTest {
@@ -117,6 +118,30 @@ class RaftClientAutoConfigurationTest {
                                 () -> leadership.isLeader()
                                         && leadership.current().term() > first.term());
                     });
+        }
+    }
+
+    @Test
+    void aLeadershipThatIsGivenUpAsItBeginsIsFollowedByALaterTerm() {
+        try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
+            RaftNode<?, ?> node = raft.node();
+            Coordination coordination = Coordination.of(node);
+            node.start().block(Soon.LIMIT);
+            try (ApplicationLeadership leadership =
+                    new ApplicationLeadership(() -> coordination.leadership("orders"), "orders", node.id())) {
+                leadership.stand();
+
+                StepVerifier.create(leadership
+                                .changes()
+                                .filter(Leadership::leading)
+                                .map(Leadership::term)
+                                .distinct()
+                                .doOnNext(term -> leadership.standBack())
+                                .take(100))
+                        .expectNextCount(100)
+                        .expectComplete()
+                        .verify(Soon.LIMIT);
+            }
         }
     }
 

@@ -46,6 +46,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     private final String instance;
     private final Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-leadership"));
     private final Sinks.Many<Leadership> changes = Sinks.many().replay().latest();
+    private final Sinks.Many<Long> termsGivenUp = Sinks.many().replay().latest();
     private final Disposable.Swap standing = Disposables.swap();
     private final Disposable.Swap watching = Disposables.swap();
     private volatile State state = new State(0, null, null);
@@ -57,6 +58,10 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
      */
     private record State(
             long term, @Nullable String other, @Nullable Grant own) {}
+
+    private static final class GivenUp extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
 
     /** Asks for the election at {@link #stand}, since a context that is only built must not connect. */
     public ApplicationLeadership(Supplier<Election> election, String group, String instance) {
@@ -94,10 +99,14 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
 
     /** Gives the leadership to a waiting instance, if there is one, and waits for it again. */
     public void standBack() {
-        if (isLeader()) {
-            standing.update(null);
-            standing.update(candidacy());
+        Leadership now = current();
+        if (now.leading()) {
+            giveUp(now.term());
         }
+    }
+
+    private synchronized void giveUp(long term) {
+        termsGivenUp.tryEmitNext(term);
     }
 
     /** Gives the leadership up for good, or the wish for it. */
@@ -112,9 +121,19 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
 
     private Disposable candidacy() {
         return election.get()
-                .whileLeader(grant -> Flux.using(() -> begin(grant), begun -> Flux.never(), this::end))
+                .whileLeader(grant -> Flux.using(() -> begin(grant), this::untilGivenUp, this::end))
+                .retryWhen(Retry.indefinitely().filter(GivenUp.class::isInstance))
                 .retryWhen(again("campaign for"))
                 .subscribe();
+    }
+
+    /** An error ends the work, since it arrives after the release. A candidacy right after a cancel could share the old grant. */
+    private Mono<Void> untilGivenUp(Grant grant) {
+        return termsGivenUp
+                .asFlux()
+                .any(term -> term == grant.fence())
+                .publishOn(Schedulers.boundedElastic())
+                .then(Mono.error(GivenUp::new));
     }
 
     private static Retry again(String what) {
