@@ -57,13 +57,14 @@ final class Races {
     }
 
     /** Restarts an instance that has just started, until its random id ranks better than its rival's, or worse. */
-    private void ranking(Instance instance, Instance rival, boolean better) {
+    private Instance ranking(Instance instance, Instance rival, boolean better) {
         Instance last = instance;
         for (int tries = 0;
                 tries < 20 && better != (last.node().id().compareTo(rival.node().id()) < 0);
                 tries++) {
             last = controller.restartInPlace(last);
         }
+        return last;
     }
 
     /** A member is cut off from the newcomers that have the majority, and its list does not name them yet. */
@@ -105,8 +106,12 @@ final class Races {
         list.slowFor(sleeper.address(), 1_800);
         controller.unlistTheDead();
         duringARound(sleeper, () -> sleeper.suspend(Stage.nanos(settleMillis + 2_000)));
-        ranking(controller.start(), sleeper, true);
-        stage.pass(settleMillis + 6_000);
+        Instance newcomer = ranking(controller.start(), sleeper, true);
+        stage.await(
+                settleMillis + 4_000,
+                () -> newcomer.node().status().leadership().term() > 0);
+        faults.moveTo(sleeper, 1, false); // else the new member calls in time, and the sleeper joins
+        stage.pass(6_000);
     }
 
     private Instance memberAlone() {
