@@ -40,7 +40,7 @@ public abstract sealed class RaftException extends RuntimeException {
         }
     }
 
-    /** Not appended: a queue or the disk is full, or leadership is being handed over. Try again later. */
+    /** Not appended: a queue or the disk is full, or a handover of the leadership takes too long. Try again later. */
     public static final class Overloaded extends RaftException {
         private static final long serialVersionUID = 1;
         private final Duration retryAfter;

@@ -278,6 +278,11 @@ public final class RawNode {
                 .build());
     }
 
+    /** Whether this node hands its leadership over. It takes no proposals meanwhile. */
+    public boolean isTransferring() {
+        return core.transfer.isUnderWay();
+    }
+
     /** Forgets who leads, so that pre-votes can be granted at once. */
     public void forgetLeader() {
         core.forgetLeader();

@@ -34,7 +34,7 @@ import reactor.util.concurrent.Queues;
  * <pre>
  *   submit ─▶ incoming ─┬─ this node leads ─▶ one batch into the core; then they are {@link AppendedProposals}
  *                       ├─ another leads ───▶ forwarded, one hop
- *                       └─ nobody does ─────▶ parked, for two election timeouts at most
+ *                       └─ nobody does, or this node hands over ─▶ parked, for two election timeouts at most
  * </pre>
  *
  * <p><b>Threads.</b> Any thread submits, and asks whether all is {@link #drained}. The loop does the rest.
@@ -57,6 +57,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private final KnownRules rules;
     private final SkipCheck skips;
     private boolean letsCommandsStand;
+    private String followedId = "";
     private final FirstCommands firstCommands;
     private final EarlyCommands earlyCommands;
     private final AppendedProposals<R> appended;
@@ -139,11 +140,17 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         if (ended != null) {
             refuseWaiting(ended);
         } else if (core.role() == RaftRole.LEADER) {
-            unpark();
+            if (!core.isTransferring()) {
+                unpark();
+            }
             if (!incoming.isEmpty()) {
                 append(core);
             }
         } else {
+            if (!core.leaderId().equals(followedId)) {
+                followedId = core.leaderId();
+                unpark();
+            }
             PendingProposal<R> proposal;
             while ((proposal = incoming.poll()) != null) {
                 passOn(proposal, core.leaderId());
@@ -188,6 +195,8 @@ public final class PendingProposals<R> implements RunLoop.Turn {
                 awaitPart(proposal);
             } else if (wayBack == null && proposal.drafts().get(0).getKind() == Payload.Kind.SKIP) {
                 parkOr(proposal, () -> budget.overloaded("the leader still reads its latest snapshot"));
+            } else if (core.isTransferring()) {
+                parkOr(proposal, () -> budget.overloaded("the leader still hands its leadership over"));
             } else if (proposal.markAppended()) {
                 batch.add(proposal);
                 for (Payload draft : proposal.drafts()) {
@@ -223,7 +232,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private void append(RawNode core, List<PendingProposal<R>> batch, List<ByteString> entries) {
         if (core.propose(entries) != StepOutcome.TAKEN) {
             RaftException busy =
-                    budget.overloaded("the leader takes no proposals just now (transfer, or too much uncommitted)");
+                    budget.overloaded("the leader has too many uncommitted entries, or was removed from the group");
             batch.forEach(each -> {
                 each.markNotAppended();
                 refuse(each, busy);
@@ -315,7 +324,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         node.loop().post(core -> park(proposal));
     }
 
-    /** It is tried again at the next tick, unless there has been no leader for too long. */
+    /** It is tried again at the next tick or with the next leader, unless there has been no leader for too long. */
     private void park(PendingProposal<R> proposal) {
         forwarded.remove(proposal);
         proposal.markNotAppended();

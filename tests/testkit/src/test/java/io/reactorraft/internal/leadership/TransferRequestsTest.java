@@ -3,6 +3,7 @@ package io.reactorraft.internal.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.reactorraft.ClusterSteps;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
@@ -13,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -42,6 +45,35 @@ class TransferRequestsTest {
         assertThat(order)
                 .startsWith("begins", "LEADER", "cancelled", "FOLLOWER")
                 .contains("moved");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void proposalsWaitForTheEndOfATransfer(boolean succeeds) {
+        VirtualCluster cluster = new VirtualCluster(51, 3).started();
+        cluster.pass(SECOND);
+        String old = cluster.leader();
+        String next = cluster.follower();
+        String third = ClusterSteps.third(cluster, old, next);
+        cluster.network.isolate(next);
+        Told.of(cluster.node(old).propose("lacking at the successor")).after(cluster);
+        Told.of(cluster.node(old).transferLeadership(next));
+        cluster.pass(Duration.ofMillis(100));
+
+        Told<?> atTheLeader = Told.of(cluster.node(old).propose("at the leader"));
+        Told<?> forwarded = Told.of(cluster.node(third).propose("forwarded"));
+        cluster.pass(Duration.ofMillis(100));
+        assertThat(atTheLeader.done()).isFalse();
+        assertThat(forwarded.done()).isFalse();
+        if (succeeds) {
+            cluster.network.heal();
+        }
+        cluster.pass(SECOND.multipliedBy(2));
+
+        assertThat(atTheLeader.value()).isNotNull();
+        assertThat(forwarded.value()).isNotNull();
+        assertThat(cluster.node(next).status().leadership().leading()).isEqualTo(succeeds);
+        assertThat(cluster.applied(third)).containsOnlyOnce("at the leader", "forwarded");
     }
 
     @Test
