@@ -9,12 +9,14 @@ import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.Election;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
 import io.reactorraft.spring.boot.internal.client.ClientProperties;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.TestRaft;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -141,6 +144,30 @@ class RaftClientAutoConfigurationTest {
                         .expectNextCount(100)
                         .expectComplete()
                         .verify(Soon.LIMIT);
+            }
+        }
+    }
+
+    @Test
+    void aLeadershipThatOtherWorkSharesComesBackAndStays() {
+        try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
+            RaftNode<?, ?> node = raft.node();
+            Election election = Coordination.of(node).leadership("orders");
+            node.start().block(Soon.LIMIT);
+            Disposable otherWork = election.whileLeader(grant -> Mono.never()).subscribe();
+            try (ApplicationLeadership leadership = new ApplicationLeadership(() -> election, "orders", node.id())) {
+                leadership.stand();
+
+                StepVerifier.create(
+                                leadership.changes().map(Leadership::leading).skipWhile(leads -> !leads))
+                        .expectNext(true)
+                        .then(leadership::standBack)
+                        .expectNext(false, true)
+                        .expectNoEvent(Duration.ofMillis(200))
+                        .thenCancel()
+                        .verify(Soon.LIMIT);
+            } finally {
+                otherWork.dispose();
             }
         }
     }

@@ -46,9 +46,9 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     private final String instance;
     private final Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-leadership"));
     private final Sinks.Many<Leadership> changes = Sinks.many().replay().latest();
-    private final Sinks.Many<Long> termsGivenUp = Sinks.many().replay().latest();
     private final Disposable.Swap standing = Disposables.swap();
     private final Disposable.Swap watching = Disposables.swap();
+    private volatile Sinks.Empty<Void> givenUp = Sinks.empty(); // a new one for each grant
     private volatile State state = new State(0, null, null);
 
     /**
@@ -99,14 +99,9 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
 
     /** Gives the leadership to a waiting instance, if there is one, and waits for it again. */
     public void standBack() {
-        Leadership now = current();
-        if (now.leading()) {
-            giveUp(now.term());
+        if (isLeader()) {
+            givenUp.tryEmitEmpty();
         }
-    }
-
-    private synchronized void giveUp(long term) {
-        termsGivenUp.tryEmitNext(term);
     }
 
     /** Gives the leadership up for good, or the wish for it. */
@@ -121,19 +116,15 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
 
     private Disposable candidacy() {
         return election.get()
-                .whileLeader(grant -> Flux.using(() -> begin(grant), this::untilGivenUp, this::end))
+                .whileLeader(grant -> Flux.using(() -> begin(grant), begun -> untilGivenUp(), this::end))
                 .retryWhen(Retry.indefinitely().filter(GivenUp.class::isInstance))
                 .retryWhen(again("campaign for"))
                 .subscribe();
     }
 
     /** An error ends the work, since it arrives after the release. A candidacy right after a cancel could share the old grant. */
-    private Mono<Void> untilGivenUp(Grant grant) {
-        return termsGivenUp
-                .asFlux()
-                .any(term -> term == grant.fence())
-                .publishOn(Schedulers.boundedElastic())
-                .then(Mono.error(GivenUp::new));
+    private Mono<Void> untilGivenUp() {
+        return OwnThreads.after(givenUp.asMono()).then(Mono.error(GivenUp::new));
     }
 
     private static Retry again(String what) {
@@ -152,6 +143,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     }
 
     private Grant begin(Grant grant) {
+        givenUp = Sinks.empty();
         thread.schedule(() -> {
             if (grant.fence() >= state.term) {
                 show(new State(grant.fence(), null, grant));

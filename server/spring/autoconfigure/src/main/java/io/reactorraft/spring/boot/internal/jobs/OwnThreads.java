@@ -28,7 +28,7 @@ public final class OwnThreads {
     private OwnThreads() {}
 
     /** Repeats the end of {@code signal} on a thread that may block. */
-    static Mono<Void> after(Mono<?> signal) {
+    public static Mono<Void> after(Mono<?> signal) {
         return signal.then().publishOn(CANCELS);
     }
 
