@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
@@ -32,7 +33,7 @@ final class Owner implements SessionKeeper.Listener {
     /** Names that a process may have, wait for and give back at a time. */
     static final int MAX_CLAIMS = 150_000;
 
-    /** A thread that waits for so long before the node has caught up with a leader is logged. */
+    /** After so long, the log names a thread that waits for a node to catch up, and a session that cannot be opened. */
     static final Duration SILENT_WAIT = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(Owner.class);
@@ -48,7 +49,8 @@ final class Owner implements SessionKeeper.Listener {
     private final Disposable.Swap news = Disposables.swap();
     private long numbers;
     private boolean started;
-    private boolean isRefused; // since the last session
+    private @Nullable Long failsSince; // the first try that failed since the last session
+    private boolean hasWarned; // since the last session
     private volatile boolean ending;
 
     Owner(Backend backend, Workers workers, Duration sessionTime, int maxClaims) {
@@ -313,7 +315,8 @@ final class Owner implements SessionKeeper.Listener {
     /** Counts all anew. A number that was given up before the group heard of it would be a gap for as long as the session lasts. */
     @Override
     public void opened(long session) {
-        isRefused = false;
+        failsSince = null;
+        hasWarned = false;
         news.update(backend.news(session)
                 .retryWhen(workers.retry())
                 .subscribe(next -> workers.owner().schedule(() -> hear(session, next))));
@@ -334,8 +337,11 @@ final class Owner implements SessionKeeper.Listener {
 
     @Override
     public void notOpened(Throwable why) {
-        if (why instanceof RaftException.Rejected && !isRefused) {
-            isRefused = true;
+        long now = workers.nanoTime().getAsLong();
+        long since = Objects.requireNonNullElse(failsSince, now);
+        failsSince = since;
+        if (!hasWarned && (why instanceof RaftException.Rejected || now - since >= SILENT_WAIT.toNanos())) {
+            hasWarned = true;
             LOG.warn("{} gets no session, and keeps trying: {}", backend.id(), why.getMessage());
         }
         List.copyOf(claims.values()).forEach(claim -> hinder(claim, why));

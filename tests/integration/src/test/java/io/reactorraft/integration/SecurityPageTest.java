@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -203,28 +204,28 @@ class SecurityPageTest {
     /** No write may fail meanwhile. Each has a connection of its own. */
     private void underLoad(Step step) throws IOException {
         AtomicBoolean enough = new AtomicBoolean();
-        List<String> failures = new ArrayList<>();
-        Thread writer = new Thread(() -> {
-            while (!enough.get()) {
-                clientFiles.lock();
-                try (ServerProcess put =
-                        start(STRANGER, home, "raft-server put load x --profile certs/client/profile.yaml")) {
-                    if (put.awaitExit(SOON) != 0) {
-                        failures.add(put.everything());
-                    }
-                } finally {
-                    clientFiles.unlock();
-                }
-            }
-        });
-        writer.start();
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> {
+                    do {
+                        put();
+                    } while (!enough.get());
+                },
+                work -> new Thread(work).start());
         try {
             step.run();
         } finally {
             enough.set(true);
-            join(writer);
         }
-        assertThat(failures).isEmpty();
+        writer.join(); // each put has a time limit
+    }
+
+    private void put() {
+        clientFiles.lock();
+        try (ServerProcess put = start(STRANGER, home, "raft-server put load x --profile certs/client/profile.yaml")) {
+            assertThat(put.awaitExit(SOON)).as(put.everything()).isZero();
+        } finally {
+            clientFiles.unlock();
+        }
     }
 
     private void betweenPuts(String command) {
@@ -242,14 +243,6 @@ class SecurityPageTest {
             Map<String, Long> before = Map.of(id, reloads().getOrDefault(id, 0L));
             copy(home.resolve("renewed").resolve(id), directory.resolve(id).resolve(id));
             awaitReloads(before, 2); // for peers, and for clients
-        }
-    }
-
-    private static void join(Thread thread) {
-        try {
-            thread.join(SOON.toMillis());
-        } catch (InterruptedException interrupted) {
-            throw new AssertionError(interrupted);
         }
     }
 

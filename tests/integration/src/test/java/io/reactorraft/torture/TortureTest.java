@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,13 +28,13 @@ class TortureTest {
     private final StringWriter said = new StringWriter();
 
     @Test
-    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
     void nothingIsLostInAFewKills() throws Exception {
-        assertThat(torture("kill", "--times", "6", "--seed", "7"))
+        String times = Integer.getInteger("campaign.percent", 100) < 100 ? "2" : "6";
+        assertThat(torture("kill", "--times", times, "--seed", "7"))
                 .as("%s", said)
                 .isZero();
 
-        assertThat(said.toString()).contains("6 kills").contains("none lost");
+        assertThat(said.toString()).contains(times + " kills").contains("none lost");
     }
 
     @Test

@@ -18,7 +18,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param dataDir Directory of this node's log and snapshots. No other node may use it.
  * @param address Address at which other members reach this node, as host:port. Default: its address in the list of members.
  * @param listen Address on which this node listens, as host:port. Default: its own address.
- * @param clusterId Name that keeps clusters apart. Members refuse a node of another cluster.
+ * @param clusterId Name that keeps clusters apart. Members refuse a node of another cluster. With discovery, the default is the
+ *     DNS name or the name of the application.
  * @param groupId Name that keeps the groups of one cluster apart.
  * @param join Addresses of members, each as host:port, that let this node join an existing group. Read only while the data
  *     directory is empty, and only if this node is not among the initial members.
