@@ -88,6 +88,26 @@ class WaitsTest {
     }
 
     @Test
+    void aSessionThatCannotBeOpenedForLongIsLoggedOnce() {
+        group.failWith(new RaftException.NotLeader("n3 has not answered yet", null));
+        Logger logger = (Logger) LoggerFactory.getLogger(Owner.class);
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        logger.addAppender(logged);
+        group.process();
+        group.becomeReady();
+
+        group.pass(Owner.SILENT_WAIT);
+        assertThat(logged.list).isEmpty();
+        group.pass(Duration.ofMinutes(1));
+
+        logger.detachAppender(logged);
+        assertThat(logged.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .containsExactly("one gets no session, and keeps trying: n3 has not answered yet");
+    }
+
+    @Test
     void aQuestionWithoutAnAnswerIsNoWorkOfUnknownOutcome() {
         Coordination raft = group.runningProcess();
         group.failWith(new RaftException.OutcomeUnknown("the leader is gone"));
