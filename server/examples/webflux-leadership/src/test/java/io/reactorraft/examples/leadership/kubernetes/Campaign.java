@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Applies the example's manifest, and then rolls, scales, kills and deletes. Nothing is done to the group itself. After each step the
- * campaign waits until the pods are the members, have the right number of voters, and run both jobs and the lock.
+ * campaign waits until the pods are the members, have the right number of voters, and run all jobs and the lock.
  *
  * <p>{@link KubernetesCampaignTest} starts it, as the first process of new namespaces.
  */
@@ -25,6 +26,9 @@ final class Campaign {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final Duration PROXY_LAG = Duration.ofSeconds(1);
     private static final Duration HANDOVER = Duration.ofSeconds(2);
+
+    /** A run that is open when its owner dies keeps a remembered job waiting for the session's 15 s, after the election. */
+    private static final Duration OPEN_RUN = Duration.ofSeconds(20);
 
     private final Plan plan = Plan.ofProperties();
     private final Findings findings = new Findings(plan.judgesGaps());
@@ -42,7 +46,7 @@ final class Campaign {
         new ClusterDns(HEADLESS_SERVICE, listed).serve(work);
         List<String> arguments = new ArrayList<>(plan.arguments());
         arguments.addAll(List.of(
-                "--witness.ledger=" + ledger, "--spring.task.scheduling.pool.size=3", "--logging.level.root=info"));
+                "--witness.ledger=" + ledger, "--spring.task.scheduling.pool.size=4", "--logging.level.root=info"));
         kubelet = new Kubelet(plane, work.resolve("pods"), arguments, findings::problem);
         traffic = new Traffic(new Endpoints(plane, "leadership", PROXY_LAG), kubelet::isKilled, findings::problem);
     }
@@ -89,14 +93,14 @@ final class Campaign {
         long since = System.nanoTime();
         plane.kubectl("rollout", "restart", DEPLOYMENT);
         awaitCalm();
-        noteGaps("rollout", since, HANDOVER, HANDOVER);
+        noteGaps("rollout", since, HANDOVER, HANDOVER, HANDOVER);
     }
 
     private void scaleInOrder(int count) {
         long since = System.nanoTime();
         scale(count);
         awaitCalm();
-        noteGaps("scaling", since, null, null);
+        noteGaps("scaling", since, null, null, null);
     }
 
     private void scale(int count) {
@@ -111,7 +115,7 @@ final class Campaign {
         long since = System.nanoTime();
         leaderFirst().get(0).kill();
         awaitCalm();
-        noteGaps("killed process", since, HANDOVER, null);
+        noteGaps("killed process", since, HANDOVER, OPEN_RUN, null);
 
         traffic.expectGroup(false);
         Pod leader = leaderFirst().get(0);
@@ -120,7 +124,7 @@ final class Campaign {
         awaitRun(Ledger.PLAIN_JOB, System.nanoTime());
         leader.delete();
         awaitCalm();
-        noteGaps("vanished machine", since, Duration.ofSeconds(5), null);
+        noteGaps("vanished machine", since, Duration.ofSeconds(5), OPEN_RUN, null);
     }
 
     private void loseMajority(boolean withLeader) {
@@ -132,7 +136,7 @@ final class Campaign {
         lost.forEach(Pod::vanish);
         lost.forEach(Pod::delete);
         awaitCalm();
-        noteGaps("lost majority", since, null, null);
+        noteGaps("lost majority", since, null, null, null);
     }
 
     /** All machines vanish, or all pods stop in order before new pods start. */
@@ -161,10 +165,18 @@ final class Campaign {
                 plan.settle().plusSeconds(10));
     }
 
-    private void noteGaps(String step, long sinceNanos, @Nullable Duration plainBound, @Nullable Duration namedBound) {
+    private void noteGaps(
+            String step,
+            long sinceNanos,
+            @Nullable Duration boundWithoutMemory,
+            @Nullable Duration plainBound,
+            @Nullable Duration namedBound) {
         Ledger now = Ledger.read(ledger);
-        findings.gap(step + ", " + Ledger.PLAIN_JOB, now.longestGap(Ledger.PLAIN_JOB, sinceNanos), plainBound);
-        findings.gap(step + ", " + Ledger.NAMED_JOB, now.longestGap(Ledger.NAMED_JOB, sinceNanos), namedBound);
+        BiConsumer<String, @Nullable Duration> note =
+                (job, bound) -> findings.gap(step + ", " + job, now.longestGap(job, sinceNanos), bound);
+        note.accept(Ledger.JOB_WITHOUT_MEMORY, boundWithoutMemory);
+        note.accept(Ledger.PLAIN_JOB, plainBound);
+        note.accept(Ledger.NAMED_JOB, namedBound);
     }
 
     private void awaitCalm() {

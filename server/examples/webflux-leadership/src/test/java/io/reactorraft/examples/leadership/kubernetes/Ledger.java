@@ -19,9 +19,10 @@ import java.util.OptionalLong;
 final class Ledger {
     static final String START = "start";
     static final String PLAIN_JOB = "plain-job";
+    static final String JOB_WITHOUT_MEMORY = "job-without-memory";
     static final String NAMED_JOB = "named-job";
     static final String LOCK = "lock";
-    static final List<String> EXCLUSIVE = List.of(PLAIN_JOB, NAMED_JOB, LOCK);
+    static final List<String> EXCLUSIVE = List.of(PLAIN_JOB, JOB_WITHOUT_MEMORY, NAMED_JOB, LOCK);
 
     private final List<Line> lines;
 

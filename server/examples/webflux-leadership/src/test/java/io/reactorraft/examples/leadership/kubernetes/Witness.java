@@ -23,7 +23,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** What the campaign adds to the example: two jobs and a lock, which write each run and its fencing token into the {@link Ledger}. */
+/** What the campaign adds to the example: three jobs and a lock, which write each run and its fencing token into the {@link Ledger}. */
 @RestController
 @EnableScheduling
 @ConditionalOnProperty("witness.ledger")
@@ -67,9 +67,19 @@ class Witness {
     @LeaderOnly
     @Scheduled(fixedDelay = 50)
     public void plainJob() {
+        workAsLeader(Ledger.PLAIN_JOB);
+    }
+
+    @LeaderOnly(remember = false)
+    @Scheduled(fixedDelay = 50)
+    public void jobWithoutMemory() {
+        workAsLeader(Ledger.JOB_WITHOUT_MEMORY);
+    }
+
+    private void workAsLeader(String job) {
         Leadership now = node.status().leadership();
         if (now.leading()) {
-            work(Ledger.PLAIN_JOB, now.term());
+            work(job, now.term());
         }
     }
 
