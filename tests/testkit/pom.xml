@@ -51,4 +51,15 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- The demo needs no test kit, but Maven builds the server's test dependencies also when it skips the tests. -->
+      <id>demo</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>
