@@ -34,8 +34,10 @@ import reactor.util.concurrent.Queues;
  * <pre>
  *   submit ─▶ incoming ─┬─ this node leads ─▶ one batch into the core; then they are {@link AppendedProposals}
  *                       ├─ another leads ───▶ forwarded, one hop
- *                       └─ nobody does, or this node hands over ─▶ parked, for two election timeouts at most
+ *                       └─ nobody does ─────▶ parked, for two election timeouts at most
  * </pre>
+ *
+ * <p>A leader also parks proposals while it transfers its leadership, since a planned handover must not fail a request.
  *
  * <p><b>Threads.</b> Any thread submits, and asks whether all is {@link #drained}. The loop does the rest.
  */
@@ -231,8 +233,10 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     private void append(RawNode core, List<PendingProposal<R>> batch, List<ByteString> entries) {
         if (core.propose(entries) != StepOutcome.TAKEN) {
-            RaftException busy =
-                    budget.overloaded("the leader has too many uncommitted entries, or was removed from the group");
+            RaftException busy = budget.overloaded(
+                    core.progress().containsKey(node.settings().id())
+                            ? "the leader has too many uncommitted entries"
+                            : "the leader was removed from the group");
             batch.forEach(each -> {
                 each.markNotAppended();
                 refuse(each, busy);

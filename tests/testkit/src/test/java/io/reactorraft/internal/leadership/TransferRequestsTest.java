@@ -77,6 +77,42 @@ class TransferRequestsTest {
     }
 
     @Test
+    void aParkedProposalGoesToTheNextLeaderBeforeTheNextTick() {
+        VirtualCluster cluster = new VirtualCluster(51, 3).started();
+        cluster.pass(SECOND);
+        String old = cluster.leader();
+        Told.of(cluster.node(old).transferLeadership(cluster.follower()));
+        cluster.pass(Duration.ofMillis(1));
+
+        Told<?> parked = Told.of(cluster.node(old).propose("parked"));
+        cluster.pass(Duration.ofMillis(20));
+
+        assertThat(cluster.leader()).isNotEqualTo(old);
+        assertThat(parked.value()).isNotNull();
+    }
+
+    @Test
+    void aTransferThatOutlastsTheRequestIsNamedAsTheCause() {
+        VirtualCluster cluster = new VirtualCluster(51, 3)
+                .config(VirtualCluster.CONFIG.withRequestTimeout(Duration.ofMillis(300)))
+                .started();
+        cluster.pass(SECOND);
+        String old = cluster.leader();
+        String next = cluster.follower();
+        cluster.network.isolate(next);
+        Told.of(cluster.node(old).transferLeadership(next));
+        cluster.pass(Duration.ofMillis(100));
+
+        Told<?> late = Told.of(cluster.node(old).propose("late"));
+        cluster.pass(SECOND.multipliedBy(2));
+
+        assertThat(late.error())
+                .isInstanceOf(RaftException.Overloaded.class)
+                .hasMessageContaining("the leader still hands its leadership over");
+        assertThat(cluster.applied(old)).doesNotContain("late");
+    }
+
+    @Test
     void anyMemberCanBeAsked() {
         VirtualCluster cluster = new VirtualCluster(52, 3).started();
         cluster.pass(SECOND);

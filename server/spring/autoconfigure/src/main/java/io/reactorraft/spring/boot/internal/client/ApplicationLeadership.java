@@ -122,7 +122,10 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
                 .subscribe();
     }
 
-    /** An error ends the work, since it arrives after the release. A candidacy right after a cancel could share the old grant. */
+    /**
+     * Ends the work with an error, which reaches the retry only after the leadership was released. A cancel may return before the release,
+     * and the next candidacy would then share the old grant.
+     */
     private Mono<Void> untilGivenUp() {
         return OwnThreads.after(givenUp.asMono()).then(Mono.error(GivenUp::new));
     }
