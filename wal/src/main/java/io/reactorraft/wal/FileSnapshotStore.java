@@ -103,7 +103,7 @@ public final class FileSnapshotStore implements SnapshotStore {
                 new SnapshotShelf(directory, owner, log, config.chunkBytes(), config.reserveBytes(), disk);
         String name = "raft-snapshots-" + owner.nodeId();
         StoreThread executor = new StoreThread(name, this::closeStreams);
-        Scheduler thread = Schedulers.fromExecutorService(executor, name);
+        Scheduler thread = Schedulers.fromExecutor(executor);
         Mono<Void> done = step(thread, shelf::open)
                 .onErrorMap(FileSystemException.class, failed -> unreadable(directory, failed))
                 .cache();

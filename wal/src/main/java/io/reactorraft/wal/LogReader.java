@@ -35,7 +35,6 @@ final class LogReader implements Executor {
                 entries.close();
             }
         });
-        thread.allowCoreThreadTimeOut(false); // a loop would have to start it again
     }
 
     /** What the checksums of the log begin with; on the log's thread, before the first read. */
