@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
 /**
- * Finds the moment from which writes are acknowledged again: issues one every few milliseconds, whatever became of the
- * earlier ones, and reports the first that succeeds. What is in flight is bounded by the length of the probe.
+ * Finds the moment from which writes are acknowledged again: issues a write, and the next one soon after that write has failed. More
+ * writes at a time would delay the survivors, whose code for leading is not compiled yet.
  */
 final class WriteProbe {
     private final Supplier<? extends Mono<?>> write;
@@ -23,20 +23,19 @@ final class WriteProbe {
     /** Returns after the first success, or after {@code longest}; says exactly one {@code probed NANOS ATTEMPTS}. */
     void run(Duration longest, Duration between, Consumer<String> say) throws InterruptedException {
         AtomicBoolean acknowledged = new AtomicBoolean();
+        AtomicBoolean inFlight = new AtomicBoolean();
         long end = System.nanoTime() + longest.toNanos();
         int attempts = 0;
         do {
-            int attempt = ++attempts;
-            Mono.defer(write)
-                    .subscribe(
-                            result -> {},
-                            failed -> {}, // expected while nobody leads; the next attempt is on its way
-                            () -> {
-                                long now = System.nanoTime();
-                                if (acknowledged.compareAndSet(false, true)) {
-                                    say.accept("probed " + now + " " + attempt);
-                                }
-                            });
+            if (inFlight.compareAndSet(false, true)) {
+                int attempt = ++attempts;
+                Mono.defer(write).subscribe(result -> {}, failed -> inFlight.set(false), () -> {
+                    long now = System.nanoTime();
+                    if (acknowledged.compareAndSet(false, true)) {
+                        say.accept("probed " + now + " " + attempt);
+                    }
+                });
+            }
             pause.pass(between);
         } while (!acknowledged.get() && System.nanoTime() < end);
         if (acknowledged.compareAndSet(false, true)) {
