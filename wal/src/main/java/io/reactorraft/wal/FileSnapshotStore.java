@@ -45,7 +45,7 @@ import reactor.core.scheduler.Schedulers;
  * is read, whatever their sizes.
  *
  * <p><b>Threads.</b> One of its own, {@code raft-snapshots-NODE}: all that touches a file is done there, in small steps, so
- * that several snapshots go on side by side.
+ * that several snapshots go on side by side. The thread lives until the store is closed.
  */
 public final class FileSnapshotStore implements SnapshotStore {
     private static final Logger log = LoggerFactory.getLogger(FileSnapshotStore.class);

@@ -4,8 +4,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 
@@ -17,16 +18,15 @@ import reactor.core.publisher.MonoSink;
  */
 public final class StoreThread implements Executor {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean started = new AtomicBoolean();
+    private final AtomicReference<@Nullable Thread> thread = new AtomicReference<>();
+    private final String name;
     private final AutoCloseable files;
-    private final Thread thread;
     private volatile boolean ending;
 
     /** The thread closes {@code files} after its last task. */
     public StoreThread(String name, AutoCloseable files) {
+        this.name = name;
         this.files = files;
-        this.thread = new Thread(this::work, name);
-        thread.setDaemon(true);
     }
 
     /** The task either runs, or is refused because the thread ends. */
@@ -34,12 +34,15 @@ public final class StoreThread implements Executor {
     public void execute(Runnable task) {
         if (!ending) {
             tasks.add(task);
-            if (!ending || !tasks.remove(task)) {
+            if (!ending) {
                 wake();
                 return;
             }
+            if (!tasks.remove(task)) {
+                return; // the thread has taken the task among its last ones
+            }
         }
-        throw new RejectedExecutionException(thread.getName() + " has ended");
+        throw new RejectedExecutionException(name + " has ended");
     }
 
     /** The first subscriber ends the thread. Completes when the tasks that wait are done, and the files are closed. */
@@ -48,40 +51,60 @@ public final class StoreThread implements Executor {
     }
 
     private void wake() {
-        if (started.compareAndSet(false, true)) {
-            thread.start();
+        Thread running = thread.get();
+        if (running != null) {
+            LockSupport.unpark(running);
+            return;
+        }
+        Thread created = new Thread(this::work, name);
+        created.setDaemon(true);
+        if (thread.compareAndSet(null, created)) {
+            start(created);
         } else {
-            LockSupport.unpark(thread);
+            LockSupport.unpark(thread.get());
+        }
+    }
+
+    private void start(Thread created) {
+        try {
+            created.start();
+        } catch (OutOfMemoryError noThread) {
+            thread.set(null); // the next task tries again
+            throw noThread;
         }
     }
 
     private void work() {
-        runWaitingTasks();
-        while (!ending) {
-            LockSupport.park(this);
-            runWaitingTasks();
+        try {
+            while (!ending) {
+                if (!runNext()) {
+                    LockSupport.park(this);
+                }
+            }
+        } finally {
+            if (!ending) { // a task has failed, and a new thread takes the rest
+                thread.set(null);
+                wake();
+            }
         }
     }
 
-    private void runWaitingTasks() {
-        while (true) {
-            Thread.interrupted(); // an interrupt would close the file that the next task reads
-            Runnable task = tasks.poll();
-            if (task == null) {
-                return;
-            }
-            try {
-                task.run();
-            } catch (RuntimeException | Error failed) {
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, failed);
-            }
+    private boolean runNext() {
+        Thread.interrupted(); // an interrupt would close the file that the next task reads
+        Runnable task = tasks.poll();
+        if (task != null) {
+            task.run();
         }
+        return task != null;
     }
 
     private void finish(MonoSink<Void> ended) {
         ending = true;
         try (files) {
-            runWaitingTasks();
+            boolean ran = true;
+            while (ran) {
+                ran = runNext();
+            }
         } catch (Exception | Error failed) {
             ended.error(failed);
         }

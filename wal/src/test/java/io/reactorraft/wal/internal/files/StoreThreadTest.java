@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,17 +37,27 @@ class StoreThreadTest {
     }
 
     @Test
-    void aTaskThatFailsOrInterruptsLeavesTheNextTaskUnharmed() {
+    void aTaskThatFailsLeavesTheNextTaskUnharmed() {
         thread.execute(() -> {
-            Thread.currentThread().setUncaughtExceptionHandler((store, failed) -> events.add(failed.toString()));
-            Thread.currentThread().interrupt();
+            Thread.currentThread().setUncaughtExceptionHandler((store, expected) -> {});
             throw new IllegalStateException("broken");
         });
+        CompletableFuture<String> next = CompletableFuture.supplyAsync(() -> "ran", thread);
+
+        StepVerifier.create(Mono.fromFuture(next).concatWith(thread.end().thenReturn("ended")))
+                .expectNext("ran", "ended")
+                .expectComplete()
+                .verify(SOON);
+    }
+
+    @Test
+    void anInterruptDoesNotReachTheNextTask() {
+        thread.execute(() -> Thread.currentThread().interrupt());
         thread.execute(() -> events.add("interrupted: " + Thread.currentThread().isInterrupted()));
 
         StepVerifier.create(thread.end()).expectComplete().verify(SOON);
 
-        assertThat(events).containsExactly("java.lang.IllegalStateException: broken", "interrupted: false", "closed");
+        assertThat(events).containsExactly("interrupted: false", "closed");
     }
 
     @Test
