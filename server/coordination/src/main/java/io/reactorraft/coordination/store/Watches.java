@@ -43,6 +43,12 @@ public final class Watches {
     /** The time between two bookmarks of a quiet watch. */
     static final Duration BOOKMARK = Duration.ofSeconds(10);
 
+    /** Bookmarks come sooner if one in so many changes of the history is new. Else a watch could not resume from its bookmark. */
+    private static final int BOOKMARKS_A_HISTORY = 10;
+
+    /** A history that has forgotten nothing yet has room for many times as many changes. */
+    private static final int FEW_CHANGES = 1_000;
+
     /** The time between two looks at those who lag. */
     static final Duration SWEEP = Duration.ofSeconds(1);
 
@@ -64,6 +70,7 @@ public final class Watches {
     private long cursor;
     private int loads;
     private int sweepsSinceBookmark;
+    private long bookmarked; // the last revision at the last round of bookmarks
 
     /** Of the changes of this store, on one worker of {@code scheduler}, until {@link #close}. */
     public Watches(KeyValueStore store, Scheduler scheduler, ClientBytes clients) {
@@ -303,13 +310,20 @@ public final class Watches {
         cursor = history.last();
     }
 
+    private boolean historyMovesFast() {
+        long changes = history.last() - bookmarked;
+        long length = history.last() - history.compacted();
+        return changes * BOOKMARKS_A_HISTORY > length && (history.compacted() > 0 || changes > FEW_CHANGES);
+    }
+
     private void sweep() {
         if (history.settled() == History.LOADING) {
             return; // nobody can be told anything
         }
-        boolean bookmarks = ++sweepsSinceBookmark * SWEEP.toMillis() >= BOOKMARK.toMillis();
+        boolean bookmarks = ++sweepsSinceBookmark * SWEEP.toMillis() >= BOOKMARK.toMillis() || historyMovesFast();
         if (bookmarks) {
             sweepsSinceBookmark = 0;
+            bookmarked = history.last();
         }
         drainWaiting(); // requests may have made room
         for (Watcher watcher : List.copyOf(watchers)) {

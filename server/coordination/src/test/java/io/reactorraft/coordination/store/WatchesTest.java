@@ -142,6 +142,21 @@ class WatchesTest {
     }
 
     @Test
+    void aQuietWatchCanResumeFromItsBookmarkWhileTheHistoryTurnsOverInFiveSeconds() {
+        Client client = new Client("quiet").watch(0).ask(Long.MAX_VALUE);
+        for (int second = 0; second < 12; second++) {
+            for (int n = 0; n < 10_000; n++) {
+                state.put("a", "x");
+            }
+            assertThat(watches.reaches(client.position + 1))
+                    .as("in second %d", second)
+                    .isTrue();
+            time.advanceTimeBy(Watches.SWEEP);
+        }
+        assertThat(watches.reaches(1)).isFalse();
+    }
+
+    @Test
     void whoWasUpToDateAndFallsTooFarBehindIsCutOffAndToldWhereToResume() {
         Client slow = new Client("").watch(0).ask(1);
         for (int n = 0; n < Watches.MAX_LAG; n++) {
