@@ -80,12 +80,17 @@ final class RemoteBackend implements Backend {
                 .setSecret(secret)
                 .build()
                 .toByteArray();
-        Call.Effect effect = command.getJob().hasRunNow() ? Call.Effect.UNREPEATABLE : Call.Effect.REPEATABLE;
         return calls.atOnce(
-                effect,
+                effectOf(command),
                 (connection, call) -> upgraded(connection)
                         .then(call.sending(connection.request("coordination.propose", proposal)))
                         .map(bytes -> parse(Result.parser(), bytes)));
+    }
+
+    /** An operator's orders have no number. A second copy could undo a later order, or answer that there was nothing to do. */
+    static Call.Effect effectOf(Command command) {
+        boolean isOrder = command.getJob().hasRunNow() || command.getJob().hasPause() || command.hasFree();
+        return isOrder ? Call.Effect.UNREPEATABLE : Call.Effect.REPEATABLE;
     }
 
     @Override

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.Free;
+import io.reactorraft.coordination.proto.JobCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -14,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -212,9 +216,18 @@ class WritesTest {
         assertThat(closed).isCompleted();
     }
 
-    @Test
-    void aRequestForARunIsNotRepeatedOnceItMayHaveTakenEffect() {
-        Call call = new Call(Call.Effect.UNREPEATABLE);
+    static Stream<Command.Builder> ordersOfAnOperator() {
+        return Stream.of(
+                Command.newBuilder().setJob(JobCommand.newBuilder().setRunNow(true)),
+                Command.newBuilder().setJob(JobCommand.newBuilder().setPause(true)),
+                Command.newBuilder().setJob(JobCommand.newBuilder().setPause(false)),
+                Command.newBuilder().setFree(Free.getDefaultInstance()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ordersOfAnOperator")
+    void anOrderIsNotRepeatedOnceItMayHaveTakenEffect(Command.Builder order) {
+        Call call = new Call(RemoteBackend.effectOf(order.build()));
         Failure lost = Failure.lost("the connection was closed");
         assertThat(call.survives(Failure.unreachable("connection refused"))).isTrue();
 
