@@ -2,8 +2,13 @@ package io.reactorraft.peers;
 
 import io.reactorraft.benchmarks.load.Contender;
 import io.reactorraft.benchmarks.load.Daemons;
+import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.load.Place;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Properties;
 import org.apache.curator.framework.CuratorFramework;
@@ -14,7 +19,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.jspecify.annotations.Nullable;
 
-/** A ZooKeeper server, or a client with Curator. */
+/** A ZooKeeper server, or a client with Curator that is connected to a follower, as our locks are taken on a follower. */
 public final class CuratorLocks implements Contender.Locks {
     private @Nullable CuratorFramework client;
 
@@ -22,8 +27,11 @@ public final class CuratorLocks implements Contender.Locks {
         if (place.isMember()) {
             serve(place);
         } else {
-            client = CuratorFrameworkFactory.newClient(
-                    Place.forAll(member -> place.address(member, 0)), new ExponentialBackoffRetry(1000, 3));
+            client = CuratorFrameworkFactory.builder()
+                    .connectString(follower(place))
+                    .ensembleTracker(false) // else the client learns the other servers, and may move
+                    .retryPolicy(new ExponentialBackoffRetry(1000, 3))
+                    .build();
             client.start();
             client.blockUntilConnected();
         }
@@ -33,6 +41,31 @@ public final class CuratorLocks implements Contender.Locks {
     public Mutex mutex(String name) {
         InterProcessMutex mutex = new InterProcessMutex(Objects.requireNonNull(client), "/locks/" + name);
         return new Mutex(mutex::acquire, mutex::release);
+    }
+
+    /** The first client searches upwards and the second downwards, so they find different followers. */
+    private static String follower(Place place) throws InterruptedException {
+        int step = place.index() == Place.MEMBERS ? 1 : -1;
+        for (int member = step > 0 ? 0 : Place.MEMBERS - 1; ; ) {
+            String status = status(place.address(member, 0));
+            if (status.contains("Mode: follower")) {
+                return place.address(member, 0);
+            } else if (status.contains("Mode: leader")) {
+                member = Math.floorMod(member + step, Place.MEMBERS);
+            } else {
+                Pause.REAL.pass(Duration.ofMillis(50));
+            }
+        }
+    }
+
+    private static String status(String address) {
+        int colon = address.lastIndexOf(':');
+        try (Socket socket = new Socket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))) {
+            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        } catch (IOException notYet) {
+            return "";
+        }
     }
 
     private static void serve(Place place) throws Exception {

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -214,11 +215,12 @@ public final class CompareCommand implements Callable<Integer> {
                 }
                 systems.add(system);
             }
+            Random order = new Random(1);
             for (double delay : delays) {
                 delay(delay);
                 for (int turn = 0; turn < turns; turn++) {
                     takeTurns(systems, loads, delay);
-                    Collections.rotate(systems, 1); // a system may leave work behind, such as a snapshot
+                    Collections.shuffle(systems, order); // a system may leave work behind, such as a snapshot
                 }
             }
         }

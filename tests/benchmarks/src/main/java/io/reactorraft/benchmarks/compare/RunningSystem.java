@@ -46,10 +46,7 @@ final class RunningSystem {
             String id = Place.id(index);
             NodeProcess process = NodeProcess.start(entrant.name() + " " + id, command, folder.resolve(id + ".log"));
             scope.atEnd(() -> {
-                pids(process)
-                        .skip(1)
-                        .flatMap(pid -> ProcessHandle.of(pid).stream())
-                        .forEach(ProcessHandle::destroyForcibly);
+                servers(process).forEach(ProcessHandle::destroyForcibly);
                 process.kill();
             });
             processes.add(process);
@@ -133,12 +130,13 @@ final class RunningSystem {
         }
     }
 
-    /** The process, then the servers that it has started. */
+    /** A process that only starts a server belongs to the benchmark, so the server counts in its place. */
     private static Stream<Long> pids(NodeProcess process) {
-        return Stream.concat(
-                Stream.of(process.pid()),
-                ProcessHandle.of(process.pid()).stream()
-                        .flatMap(ProcessHandle::descendants)
-                        .map(ProcessHandle::pid));
+        List<Long> servers = servers(process).map(ProcessHandle::pid).toList();
+        return servers.isEmpty() ? Stream.of(process.pid()) : servers.stream();
+    }
+
+    private static Stream<ProcessHandle> servers(NodeProcess process) {
+        return ProcessHandle.of(process.pid()).stream().flatMap(ProcessHandle::descendants);
     }
 }
