@@ -29,8 +29,8 @@ import reactor.util.concurrent.Queues;
 
 /**
  * Linearizable reads that wait for a quorum (thesis §6.4). One exchange of heartbeats confirms all reads of a round,
- * and later reads gather for the next round. If a round is not confirmed within an election timeout, or its leader is
- * gone, its reads are asked about again.
+ * and later reads gather for the next round. If a round is not confirmed within an election timeout, or its leader's
+ * term is over, its reads are asked about again.
  *
  * <p><b>Threads.</b> Any thread submits. The loop does the rest, and hands confirmed reads to the {@link Applier}.
  */
@@ -58,7 +58,12 @@ public final class PendingReads implements RunLoop.Turn {
     private long rounds;
 
     /** Reads that are confirmed together. */
-    private record Round(ByteString context, List<PendingRead> reads, String leaderId, long askedNanos) {}
+    private record Round(ByteString context, List<PendingRead> reads, String leaderId, long term, long askedNanos) {
+        /** A leader forgets the reads that it was asked about when its term ends, also if it is elected again. */
+        boolean isForgotten(RawNode core) {
+            return term != core.term() || !leaderId.equals(core.leaderId());
+        }
+    }
 
     public PendingReads(NodeContext node, MemberDirectory members, Applier<?, ?> applier) {
         this.node = node;
@@ -167,7 +172,7 @@ public final class PendingReads implements RunLoop.Turn {
         if (isKeptApart) {
             refuseAll(core.commitIndex());
         }
-        if (round != null && !round.leaderId.equals(core.leaderId())) {
+        if (round != null && round.isForgotten(core)) {
             round.reads.forEach(waiting::addFirst);
             round = null;
         }
@@ -212,7 +217,7 @@ public final class PendingReads implements RunLoop.Turn {
                         ByteBuffer.allocate(Long.BYTES).putLong(++rounds).flip()));
         if (core.readIndex(context) == StepOutcome.TAKEN) {
             waiting.clear();
-            round = new Round(context, reads, core.leaderId(), node.nanoTime());
+            round = new Round(context, reads, core.leaderId(), core.term(), node.nanoTime());
         }
     }
 
