@@ -87,7 +87,7 @@ final class RemoteBackend implements Backend {
                         .map(bytes -> parse(Result.parser(), bytes)));
     }
 
-    /** An operator's orders have no number. A second copy could undo a later order, or answer that there was nothing to do. */
+    /** Commands of an operator have no number. A retry could undo a later command, or answer that there was nothing to do. */
     static Call.Effect effectOf(Command command) {
         boolean isOrder = command.getJob().hasRunNow() || command.getJob().hasPause() || command.hasFree();
         return isOrder ? Call.Effect.UNREPEATABLE : Call.Effect.REPEATABLE;

@@ -43,10 +43,10 @@ public final class Watches {
     /** The time between two bookmarks of a quiet watch. */
     static final Duration BOOKMARK = Duration.ofSeconds(10);
 
-    /** Bookmarks come sooner if one in so many changes of the history is new. Else a watch could not resume from its bookmark. */
+    /** A watch resumes from its last bookmark, so bookmarks come about this often while the history turns over once. */
     private static final int BOOKMARKS_A_HISTORY = 10;
 
-    /** A history that has forgotten nothing yet has room for many times as many changes. */
+    /** Until the history is full, its length is not known. So many changes then bring no early bookmark. */
     private static final int FEW_CHANGES = 1_000;
 
     /** The time between two looks at those who lag. */

@@ -13,8 +13,8 @@ import reactor.core.publisher.MonoSink;
 /**
  * A thread of a store, which tells when its last task is done. The first task starts the thread.
  *
- * <p>A node's loop hands tasks over, so that takes no lock. The JDK's pools take one while they start or end a thread. Reactor's
- * schedulers await their end on a thread that is no daemon and stays for ten seconds, which delays the end of a program.
+ * <p>A node's loop submits tasks, and must not wait for a lock. The JDK's pools take a lock while they start or end a thread.
+ * Reactor's schedulers await their end on a thread that is no daemon and stays for ten seconds, which delays a program's end.
  */
 public final class StoreThread implements Executor {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
