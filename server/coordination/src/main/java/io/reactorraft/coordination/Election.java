@@ -17,9 +17,9 @@ public interface Election {
      * each leadership, on a thread of {@link reactor.core.scheduler.Schedulers#parallel()}. When the leadership is lost, the work is
      * cancelled on a thread of its own, and {@code cancel()} has returned before {@link #leader} shows the loss.
      *
-     * <p>All who call this for one name in one process share the leadership, and give it up when the last one cancels. Work that completes
-     * is not begun again in the same leadership. An error of the work ends this Flux and gives the leadership up: add {@code
-     * retryWhen} to stand again. When the node stops, the Flux completes.
+     * <p>All who call this for one name in one process share the leadership, and give it up when the last one cancels. A later
+     * subscription waits for a new grant. Work that completes is not begun again in the same leadership. An error of the work ends this
+     * Flux and gives the leadership up: add {@code retryWhen} to stand again. When the node stops, the Flux completes.
      */
     <T> Flux<T> whileLeader(Function<? super Grant, ? extends Publisher<? extends T>> work);
 

@@ -27,16 +27,22 @@ final class Leaderships {
     private final Owner owner;
     private final Workers workers;
 
-    /** The last candidacy of a name is the current one. Those before it are lost, and some of their work is still ending. */
+    /** The last candidacy of a name is the current one. Those before it are lost or given up, and their work is still ending. */
     private final Map<String, Deque<Candidacy>> candidacies = new HashMap<>();
 
     /** A claim, and how many runs of work share it. */
     private static final class Candidacy {
         private final Claim claim;
-        private int runs;
+        private int subscribers;
+        private int runs; // those of the subscribers, and those that are still ending
 
         Candidacy(Claim claim) {
             this.claim = claim;
+        }
+
+        /** New work must not join a claim that is given up, or it would run beside the old work with the same fencing token. */
+        boolean isOpen() {
+            return subscribers > 0 && claim.state() != Claim.State.OVER;
         }
     }
 
@@ -50,10 +56,13 @@ final class Leaderships {
         return Flux.usingWhen(
                         Mono.fromSupplier(() -> new Work<T>(join(name), source, workers)),
                         Leaderships::untilLoss,
-                        work -> work.ended()
-                                .then(Mono.fromRunnable(() -> leave(work.claim())))
-                                .publishOn(workers.signals()))
+                        this::end)
                 .repeat(() -> !owner.isEnding());
+    }
+
+    private Mono<Object> end(Work<?> work) {
+        unsubscribe(work.claim());
+        return work.ended().then(Mono.fromRunnable(() -> leave(work.claim()))).publishOn(workers.signals());
     }
 
     private static <T> Flux<T> untilLoss(Work<T> work) {
@@ -95,11 +104,12 @@ final class Leaderships {
 
     private synchronized Claim join(String name) {
         Deque<Candidacy> all = candidacies.computeIfAbsent(name, first -> new ArrayDeque<>(1));
-        if (all.isEmpty() || all.getLast().claim.state() == Claim.State.OVER) {
+        if (all.isEmpty() || !all.getLast().isOpen()) {
             Claim claim = new Claim(Kind.LEADERSHIP, name, Patience.UNLIMITED, null);
             logChanges(claim);
             all.add(new Candidacy(owner.claim(claim)));
         }
+        all.getLast().subscribers++;
         all.getLast().runs++;
         return all.getLast().claim;
     }
@@ -118,10 +128,20 @@ final class Leaderships {
         });
     }
 
+    private synchronized void unsubscribe(Claim claim) {
+        candidacy(claim).subscribers--;
+    }
+
+    private Candidacy candidacy(Claim claim) {
+        return Objects.requireNonNull(candidacies.get(claim.name())).stream()
+                .filter(each -> each.claim == claim)
+                .findFirst()
+                .orElseThrow();
+    }
+
     private synchronized void leave(Claim claim) {
         Deque<Candidacy> all = Objects.requireNonNull(candidacies.get(claim.name()));
-        Candidacy left =
-                all.stream().filter(each -> each.claim == claim).findFirst().orElseThrow();
+        Candidacy left = candidacy(claim);
         if (--left.runs == 0) {
             all.remove(left);
             if (all.isEmpty()) {

@@ -58,6 +58,22 @@ class LeadershipTest {
         group.await(state -> state.names(Kind.LEADERSHIP).requests() == 0);
     }
 
+    /** The work emits while it is subscribed to, so each repeat comes before the cancelled work has ended. */
+    @Test
+    void aSubscriptionAfterTheLastCancelGetsANewGrant() {
+        Flux<Long> fences = one.leadership("feed")
+                .whileLeader(grant -> Mono.just(grant.fence()))
+                .take(1)
+                .repeat(2);
+
+        StepVerifier.create(fences.collectList())
+                .assertNext(all ->
+                        assertThat(all).hasSize(3).doesNotHaveDuplicates().isSorted())
+                .expectComplete()
+                .verify(PATIENCE);
+        group.await(state -> state.names(Kind.LEADERSHIP).requests() == 0);
+    }
+
     @Test
     void theInstanceWithTheFewestGetsTheNextOne() {
         Disposable feed = lead(one, "feed");

@@ -124,7 +124,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
 
     /**
      * Ends the work with an error, which reaches the retry only after the leadership was released. A cancel may return before the release,
-     * and the next candidacy would then share the old grant.
+     * and the next candidacy might then win against the instances that waited.
      */
     private Mono<Void> untilGivenUp() {
         return OwnThreads.after(givenUp.asMono()).then(Mono.error(GivenUp::new));
