@@ -12,12 +12,10 @@ import io.reactorraft.spi.PeerStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -38,8 +36,8 @@ final class TestGroup {
     /** How often to look whether the next step can be taken. */
     private static final Duration LOOK = Duration.ofMillis(2);
 
-    /** A step has an effect by then, unless the machine is busy. */
-    private static final int FIRST_REPEAT = 32;
+    /** After so many looks, a member is told once more to stand for election. It may not have been ready. */
+    private static final int LOOKS_PER_REPEAT = 32;
 
     /** The other members have nobody left to hand leadership to when they stop, and are not to look for long. */
     private static final Duration QUICK_STOP = Duration.ofMillis(90);
@@ -47,7 +45,7 @@ final class TestGroup {
     private final Scheduler scheduler = Schedulers.newSingle("test-raft", true);
     private final InMemoryNetwork network = new InMemoryNetwork(scheduler, 1);
     private final List<TestMember> members = new ArrayList<>();
-    private final int firstRepeat;
+    private final int looksPerRepeat;
 
     private record TestMember(RaftNode<?, ?> node, InMemoryTransport transport) {
         RaftStatus status() {
@@ -60,12 +58,11 @@ final class TestGroup {
     }
 
     TestGroup() {
-        this(FIRST_REPEAT);
+        this(LOOKS_PER_REPEAT);
     }
 
-    /** {@code firstRepeat}: the look at which a step is first repeated, a power of two. */
-    TestGroup(int firstRepeat) {
-        this.firstRepeat = firstRepeat;
+    TestGroup(int looksPerRepeat) {
+        this.looksPerRepeat = looksPerRepeat;
     }
 
     /** The ids of all members; the first one is the application's. */
@@ -106,27 +103,25 @@ final class TestGroup {
                 id.equals(IDS.get(0)) ? Leadership::leading : seen -> id.equals(seen.leaderId());
         return Mono.defer(() -> {
             Election election = new Election(id);
-            return reach(reached.and(election::stands), election::step);
+            return reach(reached, seen -> election.step());
         });
     }
 
     /** Has nobody lead; completes once the application's node sees it. */
     Mono<Leadership> vacate() {
-        return reach(seen -> seen.role() == Role.FOLLOWER && seen.leaderId() == null, attempt -> depose());
+        return reach(seen -> seen.role() == Role.FOLLOWER && seen.leaderId() == null, this::depose);
     }
 
     /** Takes the step until the application's node sees what is wanted. One thread does both, so no step follows the last look. */
-    private Mono<Leadership> reach(Predicate<Leadership> wanted, LongConsumer step) {
+    private Mono<Leadership> reach(Predicate<Leadership> wanted, Consumer<Leadership> step) {
         TestMember application = members.get(0);
-        AtomicLong attempts = new AtomicLong();
         Flux<Leadership> looks = Flux.interval(Duration.ZERO, LOOK, scheduler)
                 .onBackpressureDrop()
                 .filter(look -> isStarted() || wanted.test(application.leadership()))
-                .index((number, look) -> number + 1)
-                .map(number -> {
+                .map(look -> {
                     Leadership now = application.leadership();
-                    if (!wanted.test(now) && isDue(number)) {
-                        step.accept(attempts.getAndIncrement());
+                    if (!wanted.test(now)) {
+                        step.accept(now);
                     }
                     return now;
                 });
@@ -139,11 +134,6 @@ final class TestGroup {
                         .next());
     }
 
-    /** The first look, and further ones at doubling distances in case that the step had no effect. */
-    private boolean isDue(long number) {
-        return number == 1 || (number >= firstRepeat && Long.bitCount(number) == 1);
-    }
-
     /** Whether all members have met. To ask for the status makes them try. */
     private boolean isStarted() {
         return members.stream()
@@ -152,51 +142,56 @@ final class TestGroup {
     }
 
     /**
-     * The steps by which one member comes to lead. A step may take effect late, on a busy machine. If it deposed the new leader then, nobody
-     * might ever lead again. So each step is in a later term than any that the steps before it can begin, and only a leader of a term after
-     * the last step counts.
+     * The steps by which one member comes to lead. A step may take effect late, on a busy machine. So a step never interrupts an election,
+     * and all steps of one term make the same member stand. A late step is then of an earlier term, and is ignored.
      */
     private final class Election {
         private final String id;
-        private volatile long termOfLastStep = -2;
+
+        /** They stand in turn while nobody leads. The application's member is not needed: of any two members, one can win. */
+        private final List<String> candidates;
+
+        private long term = -1;
+        private int looks;
+        private int vacancies;
+        private String candidate;
 
         Election(String id) {
             this.id = id;
+            this.candidates =
+                    Stream.concat(Stream.of(id), others().stream()).distinct().toList();
+            this.candidate = id;
         }
 
-        boolean stands(Leadership seen) {
-            return seen.term() > termOfLastStep;
-        }
-
-        /** Where somebody leads, an orderly handover. If nobody leads, or that had no effect, a member is told to stand for election. */
-        void step(long attempt) {
-            String leader = leader();
-            if (id.equals(leader) && term() > termOfLastStep) {
-                return; // it has yet to show it
+        void step() {
+            List<Leadership> seen = members.stream().map(TestMember::leadership).toList();
+            long latest = seen.stream().mapToLong(Leadership::term).max().orElseThrow();
+            String leader = seen.stream()
+                    .filter(each -> each.term() == latest && each.leading())
+                    .map(Leadership::leaderId)
+                    .findFirst()
+                    .orElse(null);
+            boolean isVacant = seen.stream().allMatch(each -> each.term() == latest && each.role() == Role.FOLLOWER);
+            if (id.equals(leader) || (leader == null && !isVacant)) {
+                return; // the application has yet to see the leader, or an election is under way
             }
-            termOfLastStep = Math.max(term(), termOfLastStep + 2);
-            if (leader != null && attempt == 0) {
+            if (latest != term) {
+                term = latest;
+                looks = 0;
+                candidate = isVacant ? candidates.get(vacancies++ % candidates.size()) : id;
+            }
+            if (leader != null && looks == 0) {
                 member(leader).node.transferLeadership(id).subscribe(done -> {}, notNow -> {});
-            } else {
-                tell(leader == null ? candidate(id, attempt) : member(id), MessageType.MSG_TIMEOUT_NOW, termOfLastStep);
+            } else if (looks % looksPerRepeat == 0) {
+                tell(member(candidate), MessageType.MSG_TIMEOUT_NOW, term);
             }
+            looks++;
         }
     }
 
-    /** Each in turn, the longest log first: of two logs of one length only one may be able to win. */
-    private TestMember candidate(String wanted, long attempt) {
-        return members.stream()
-                .sorted(Comparator.comparingLong(
-                                (TestMember each) -> -each.status().lastIndex())
-                        .thenComparing(each -> !each.node.id().equals(wanted)))
-                .toList()
-                .get((int) (attempt % members.size()));
-    }
-
-    /** All that a member learns from this answer is that a later term has begun. */
-    private void depose() {
-        long next = term() + 1;
-        members.forEach(each -> tell(each, MessageType.MSG_HEARTBEAT_RESPONSE, next));
+    /** All that a member learns from this answer is that the next term has begun, so a late one is ignored. */
+    private void depose(Leadership seen) {
+        members.forEach(each -> tell(each, MessageType.MSG_HEARTBEAT_RESPONSE, seen.term() + 1));
     }
 
     private void tell(TestMember to, MessageType type, long term) {
@@ -209,24 +204,6 @@ final class TestGroup {
                         .setTo(to.node.id())
                         .setTerm(term)
                         .build());
-    }
-
-    private long term() {
-        return members.stream()
-                .mapToLong(each -> each.leadership().term())
-                .max()
-                .orElseThrow();
-    }
-
-    /** Whom some member knows to lead; null: nobody. */
-    private @Nullable String leader() {
-        long term = term();
-        return members.stream()
-                .map(TestMember::leadership)
-                .filter(each -> each.term() == term && each.leaderId() != null)
-                .map(Leadership::leaderId)
-                .findFirst()
-                .orElse(null);
     }
 
     private TestMember member(String id) {

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.RepeatedTest;
+import reactor.core.publisher.Mono;
 
 class TestGroupTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -14,7 +17,7 @@ class TestGroupTest {
     /** Steps are repeated at once, as if the machine were very slow. None of them may depose the leader later. */
     @RepeatedTest(30)
     void aLeaderStaysThoughStepsWereRepeated() {
-        TestGroup group = new TestGroup(2);
+        TestGroup group = new TestGroup(1);
         List<RaftNode<Void, Void>> nodes = TestGroup.ids().stream()
                 .map(id -> group.add(RaftNode.builder(id)))
                 .toList();
@@ -25,6 +28,29 @@ class TestGroupTest {
                 nodes.forEach(node -> node.read(() -> 1).block(LIMIT)); // each has seen all that was sent to it before
                 assertThat(nodes.get(0).status().leadership()).isEqualTo(elected);
             }
+        } finally {
+            group.stop().block(LIMIT);
+        }
+    }
+
+    @RepeatedTest(30)
+    void theApplicationNeverLeadsInPassing() {
+        TestGroup group = new TestGroup(1);
+        RaftNode<Void, Void> application = group.add(RaftNode.builder("n1"));
+        group.others().forEach(id -> group.add(RaftNode.builder(id)));
+        List<Long> led = new CopyOnWriteArrayList<>();
+        List<Long> ordered = new ArrayList<>();
+        try {
+            application.whileLeader(leadership -> Mono.just(leadership.term())).subscribe(led::add);
+            group.start().block(LIMIT);
+            ordered.add(application.status().leadership().term());
+            for (String id : List.of("n2", "n1", "nobody", "n3", "nobody", "n1", "nobody", "n1", "n3", "n2")) {
+                (id.equals("nobody") ? group.vacate() : group.lead(id)).block(LIMIT);
+                if (id.equals("n1")) {
+                    ordered.add(application.status().leadership().term());
+                }
+            }
+            assertThat(led).isEqualTo(ordered);
         } finally {
             group.stop().block(LIMIT);
         }
