@@ -5,10 +5,12 @@ import io.reactorraft.coordination.proto.Kind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -33,8 +35,8 @@ final class Leaderships {
     /** A claim, and how many runs of work share it. */
     private static final class Candidacy {
         private final Claim claim;
-        private int subscribers;
-        private int runs; // those of the subscribers, and those that are still ending
+        private final Set<Work<?>> subscribed = new HashSet<>();
+        private int runs; // those that are subscribed, and those that are still ending
 
         Candidacy(Claim claim) {
             this.claim = claim;
@@ -42,7 +44,7 @@ final class Leaderships {
 
         /** New work must not join a claim that is given up, or it would run beside the old work with the same fencing token. */
         boolean isOpen() {
-            return subscribers > 0 && claim.state() != Claim.State.OVER;
+            return !subscribed.isEmpty() && claim.state() != Claim.State.OVER;
         }
     }
 
@@ -54,14 +56,14 @@ final class Leaderships {
     /** As {@link Election#whileLeader}. */
     <T> Flux<T> run(String name, Function<? super Grant, ? extends Publisher<? extends T>> source) {
         return Flux.usingWhen(
-                        Mono.fromSupplier(() -> new Work<T>(join(name), source, workers)),
-                        Leaderships::untilLoss,
+                        Mono.fromSupplier(() -> this.<T>join(name, source)),
+                        work -> untilLoss(work).doOnCancel(() -> unsubscribe(work)), // before a cancel() that blocks
                         this::end)
                 .repeat(() -> !owner.isEnding());
     }
 
     private Mono<Object> end(Work<?> work) {
-        unsubscribe(work.claim());
+        unsubscribe(work);
         return work.ended().then(Mono.fromRunnable(() -> leave(work.claim()))).publishOn(workers.signals());
     }
 
@@ -102,16 +104,19 @@ final class Leaderships {
         return all == null ? null : all.getLast().claim;
     }
 
-    private synchronized Claim join(String name) {
+    private synchronized <T> Work<T> join(
+            String name, Function<? super Grant, ? extends Publisher<? extends T>> source) {
         Deque<Candidacy> all = candidacies.computeIfAbsent(name, first -> new ArrayDeque<>(1));
         if (all.isEmpty() || !all.getLast().isOpen()) {
             Claim claim = new Claim(Kind.LEADERSHIP, name, Patience.UNLIMITED, null);
             logChanges(claim);
             all.add(new Candidacy(owner.claim(claim)));
         }
-        all.getLast().subscribers++;
-        all.getLast().runs++;
-        return all.getLast().claim;
+        Candidacy current = all.getLast();
+        Work<T> work = new Work<>(current.claim, source, workers);
+        current.subscribed.add(work);
+        current.runs++;
+        return work;
     }
 
     private void logChanges(Claim claim) {
@@ -128,20 +133,14 @@ final class Leaderships {
         });
     }
 
-    private synchronized void unsubscribe(Claim claim) {
-        candidacy(claim).subscribers--;
-    }
-
-    private Candidacy candidacy(Claim claim) {
-        return Objects.requireNonNull(candidacies.get(claim.name())).stream()
-                .filter(each -> each.claim == claim)
-                .findFirst()
-                .orElseThrow();
+    private synchronized void unsubscribe(Work<?> work) {
+        candidacies.getOrDefault(work.claim().name(), new ArrayDeque<>()).forEach(each -> each.subscribed.remove(work));
     }
 
     private synchronized void leave(Claim claim) {
         Deque<Candidacy> all = Objects.requireNonNull(candidacies.get(claim.name()));
-        Candidacy left = candidacy(claim);
+        Candidacy left =
+                all.stream().filter(each -> each.claim == claim).findFirst().orElseThrow();
         if (--left.runs == 0) {
             all.remove(left);
             if (all.isEmpty()) {

@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -70,6 +71,31 @@ class SlowCancelTest {
             assertThat(stop).succeedsWithin(PATIENCE);
             assertThat(group.<Integer>look(state -> state.names(Kind.LEADERSHIP).requests()))
                     .isZero();
+        }
+    }
+
+    @Test
+    void aSubscriptionDuringTheLastCancelGetsANewGrant() throws InterruptedException {
+        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch cancelled = new CountDownLatch(1);
+        Mono<Object> slow = Mono.never().doOnRequest(all -> begun.countDown()).doOnCancel(() -> block(cancelled));
+        try (TestCoordination group = new TestCoordination()) {
+            Election feed = new TestProcess("one", group).coordination().leadership("feed");
+            CompletableFuture<Long> firstFence = new CompletableFuture<>();
+            Disposable first = feed.whileLeader(grant -> {
+                        firstFence.complete(grant.fence());
+                        return slow;
+                    })
+                    .subscribe();
+            await(begun);
+            new Thread(first::dispose).start();
+            await(cancelled);
+
+            CompletableFuture<Long> nextFence =
+                    feed.whileLeader(grant -> Mono.just(grant.fence())).next().toFuture();
+            mayReturn.complete(true);
+
+            assertThat(nextFence).succeedsWithin(PATIENCE).isNotEqualTo(firstFence.join());
         }
     }
 
