@@ -22,13 +22,20 @@ public final class NumberedWrites {
     public static Mono<Long> open(Replica replica, Duration timeout) {
         return Mono.fromSupplier(() -> RANDOM.nextLong(1, ID_BOUND))
                 .subscribeOn(Schedulers.boundedElastic()) // it reads a device
-                .flatMap(writer ->
-                        change(replica, Commands.openWriter(writer), timeout).thenReturn(writer));
+                .flatMap(writer -> change(replica, Commands.openWriter(writer), ProblemType.UPGRADE_NEEDED, timeout)
+                        .thenReturn(writer));
     }
 
-    /** As {@link Operations#change}, for the commands of writers. */
+    /**
+     * As {@link Operations#change}, for the commands of an open writer. All members knew writers when it was opened, so its client waits for a
+     * member that has yet to learn that.
+     */
     public static Mono<Result> change(Replica replica, Command command, Duration timeout) {
-        return RulesInForce.require(replica, "numbered writes", ProblemType.UPGRADE_NEEDED, timeout)
+        return change(replica, command, ProblemType.NOT_READY, timeout);
+    }
+
+    private static Mono<Result> change(Replica replica, Command command, ProblemType ifUntold, Duration timeout) {
+        return RulesInForce.require(replica, "numbered writes", ifUntold, timeout)
                 .then(Operations.change(replica, command, timeout));
     }
 

@@ -164,12 +164,16 @@ class RSocketFaceTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "writer.open | {}",
-                "writer.close | {\"writer\":1}",
-                "kv.delete | {\"key\":\"a\",\"writer\":1,\"number\":1}"
+                "writer.open | {} | upgrade-needed",
+                "writer.close | {\"writer\":1} | not-ready",
+                "kv.delete | {\"key\":\"a\",\"writer\":1,\"number\":1} | not-ready"
             })
-    void nothingOfWritersReachesTheLogWhileAMemberDoesNotKnowThem(String route, String data) {
+    void nothingOfWritersReachesTheLogWhileAMemberDoesNotKnowThem(String route, String data, String whileSilent) {
         node.rules(1, "n2");
+        StepVerifier.create(client.requestResponse(payload(route, data)))
+                .expectErrorSatisfies(error -> assertThat(error).hasMessageContainingAll(whileSilent, "n2"))
+                .verify(SOON);
+        node.hearOtherMember();
         StepVerifier.create(client.requestResponse(payload(route, data)))
                 .expectErrorSatisfies(error -> assertThat(error)
                         .isInstanceOf(RejectedException.class)
