@@ -202,8 +202,11 @@ class RefusalsTest {
         a.ear().judging(peer -> null);
         a.peers(a, b);
         awaitChange(a);
-        b.transport().send(TransportNode.GROUP, acknowledgement);
-        a.await("hears it again", node -> node.ear().messages().contains(acknowledgement));
+        // The sender drops the group's messages until it has heard of the new verdict.
+        a.await("hears it again", node -> {
+            b.transport().send(TransportNode.GROUP, acknowledgement);
+            return node.ear().messages().contains(acknowledgement);
+        });
     }
 
     private static void awaitChange(TransportNode node) throws InterruptedException {

@@ -7,8 +7,11 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.testkit.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,19 +52,26 @@ class EndpointMembershipTest {
                                     "the group knows the disk of n3",
                                     () -> !group.dataId("n3").isEmpty()));
 
-                    assertMembers(endpoint.act("replace", "n3", null), "n1", "n2", "n3");
+                    assertMembers(() -> endpoint.act("replace", "n3", null), "n1", "n2", "n3");
                     member("n3", "empty").run(three -> {
                         three.getBean(RaftNode.class).ready().block(SOON);
-                        assertMembers(endpoint.act("remove", "n3", null), "n1", "n2");
+                        assertMembers(() -> endpoint.act("remove", "n3", null), "n1", "n2");
                     });
 
-                    assertMembers(endpoint.act("add", "n3", "127.0.0.1:" + ports.get(2), null), "n1", "n2", "n3");
+                    assertMembers(() -> endpoint.act("add", "n3", "127.0.0.1:" + ports.get(2), null), "n1", "n2", "n3");
                     member("n3", "later")
                             .run(three -> three.getBean(RaftNode.class).ready().block(SOON));
                 }));
     }
 
-    private static void assertMembers(WebEndpointResponse<?> answer, String... ids) {
+    /** Asks again after a 503, as an operator does: a member that stops may leave the others in an election. */
+    private static void assertMembers(Supplier<WebEndpointResponse<?>> request, String... ids) throws Exception {
+        Deque<WebEndpointResponse<?>> answers = new ArrayDeque<>();
+        Soon.until("another answer than 503", () -> {
+            answers.add(request.get());
+            return answers.getLast().getStatus() != 503;
+        });
+        WebEndpointResponse<?> answer = answers.getLast();
         assertThat(answer.getStatus()).as("%s", answer.getBody()).isEqualTo(200);
         assertThat(answer.getBody()).isEqualTo(Map.of("members", List.of(ids)));
     }
