@@ -47,6 +47,7 @@
     <module>server/examples</module>
     <module>server/examples/hello-leadership</module>
     <module>server/examples/webflux-leadership</module>
+    <module>tests/harness</module>
     <module>tests/testkit</module>
     <module>tests/simulation</module>
     <module>tests/integration</module>
@@ -102,11 +103,15 @@
     <!-- Chronicle maps memory through JDK internals; see wal/src/main/java/io/reactorraft/wal/internal/jvm/JvmFlags.java. -->
     <chronicle.jvm.flags>--add-opens java.base/java.lang.reflect=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Dchronicle.disk.monitor.disable=true</chronicle.jvm.flags>
     <surefire.jvm.flags/>
-    <!-- Most tests end before the optimizing compiler pays off. A module whose tests compute or measure sets this empty. -->
+    <!-- Most tests end before the optimizing compiler pays off. The full campaigns set this empty. -->
     <surefire.jit.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</surefire.jit.flags>
     <!-- JUnit tags. Tests that take long are campaigns, and run with the profile of this name. -->
     <test.groups/>
     <test.excludedGroups>campaign</test.excludedGroups>
+    <test.reports>target/surefire-reports</test.reports>
+    <!-- When one test counts as hanging, and after how many seconds its whole JVM does. -->
+    <test.timeout>15m</test.timeout>
+    <surefire.timeout>3000</surefire.timeout>
 
     <!-- A module is published only if its own POM says false. -->
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -239,6 +244,11 @@
       <dependency>
         <groupId>io.reactorraft</groupId>
         <artifactId>raft-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
+        <artifactId>raft-test-harness</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -456,18 +466,23 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>${surefire.jit.flags} ${surefire.jvm.flags}</argLine>
+            <argLine>-XX:+UseSerialGC ${surefire.jit.flags} ${surefire.jvm.flags}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
-            <!-- A test that hangs fails, and says where. -->
+            <reportsDirectory>${test.reports}</reportsDirectory>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <enableOutErrElements>false</enableOutErrElements>
+            <!-- A test that hangs fails, and says where. A test that fails keeps its folders, and names its log. -->
             <properties>
               <configurationParameters>
-                junit.jupiter.execution.timeout.default=15m
+                junit.jupiter.execution.timeout.default=${test.timeout}
                 junit.jupiter.execution.timeout.threaddump.enabled=true
+                junit.jupiter.tempdir.cleanup.mode.default=on_success
+                junit.jupiter.extensions.autodetection.enabled=true
+                reactorraft.test.logs=${test.reports}
               </configurationParameters>
             </properties>
-            <forkedProcessTimeoutInSeconds>3000</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>
@@ -832,33 +847,8 @@
       <properties>
         <test.groups>campaign</test.groups>
         <test.excludedGroups/>
+        <test.reports>target/campaign-reports</test.reports>
       </properties>
-    </profile>
-    <profile>
-      <!-- Runs the quick tests of each module, and then its campaigns in new JVMs. So CI compiles and checks the code once. -->
-      <id>all-tests</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>campaigns</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <groups>campaign</groups>
-                  <excludedGroups combine.self="override"/>
-                  <reportsDirectory>${project.build.directory}/campaign-reports</reportsDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- What Maven Central asks for besides: Javadoc and signatures. -->

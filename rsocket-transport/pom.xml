@@ -14,8 +14,8 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.rsocket</module.name>
-    <!-- Most of these tests wait for something most of their time: two classes wait at once, each in a JVM of its own. -->
-    <forkCount>2</forkCount>
+    <!-- Most of these tests wait for something most of their time: three classes wait at once, each in a JVM of its own. -->
+    <forkCount>3</forkCount>
     <!-- Every buffer is tracked; NothingIsLeftTest reads what the detector says. -->
     <!-- BlockHound adds to classes of the JDK. -->
     <surefire.jvm.flags>-Dio.netty.leakDetection.level=paranoid -XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
@@ -56,6 +56,11 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -17,7 +17,6 @@
     <surefire.jvm.flags>${chronicle.jvm.flags}</surefire.jvm.flags>
     <!-- Its tests mostly wait for the disk: two classes run at once, each in a JVM of its own. -->
     <forkCount>2</forkCount>
-    <surefire.jit.flags/>
   </properties>
 
   <dependencies>
@@ -50,6 +49,11 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -18,7 +18,6 @@
     <surefire.jvm.flags>-XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
     <!-- Its tests compute, each on one thread: two classes run at once, each in a JVM of its own. -->
     <forkCount>2</forkCount>
-    <surefire.jit.flags/>
   </properties>
 
   <dependencies>
@@ -55,6 +54,11 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -35,5 +35,10 @@
       <artifactId>reactor-raft-embedded</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -14,8 +14,8 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.server</module.name>
-    <!-- Most of these tests wait for something most of their time: two classes wait at once, each in a JVM of its own. -->
-    <forkCount>2</forkCount>
+    <!-- Most of these tests wait for something most of their time: three classes wait at once, each in a JVM of its own. -->
+    <forkCount>3</forkCount>
     <!-- BlockHound adds to classes of the JDK. -->
     <surefire.jvm.flags>${chronicle.jvm.flags} -XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
     <main.class>io.reactorraft.server.RaftServer</main.class>
@@ -144,6 +144,11 @@
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

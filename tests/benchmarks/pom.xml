@@ -15,7 +15,6 @@
     <surefire.jvm.flags>${chronicle.jvm.flags}</surefire.jvm.flags>
     <main.class>io.reactorraft.benchmarks.BenchmarksMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
-    <surefire.jit.flags/>
   </properties>
 
   <dependencies>
@@ -111,6 +110,10 @@
       <artifactId>reactor-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -133,8 +136,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- On a busy machine a cluster elects in the midst of a measurement, which is then of no use and begun again. -->
-          <rerunFailingTestsCount>2</rerunFailingTestsCount>
           <environmentVariables>
             <!-- For the nodes that tests start by the dozen, and which live for seconds. -->
             <JDK_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</JDK_JAVA_OPTIONS>

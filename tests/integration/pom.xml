@@ -15,7 +15,7 @@
     <!-- BlockHound adds to classes of the JDK. -->
     <surefire.jvm.flags>${chronicle.jvm.flags} -XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
     <!-- Most tests wait for clusters most of the time. -->
-    <forkCount>2</forkCount>
+    <forkCount>3</forkCount>
     <main.class>io.reactorraft.torture.TortureMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
@@ -52,6 +52,10 @@
       <artifactId>blockhound</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -76,9 +80,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- A second run, said aloud as a flake: real clusters on a machine that others use too. See FirstFailureStands. -->
-          <rerunFailingTestsCount>1</rerunFailingTestsCount>
-          <failOnFlakeCount>4</failOnFlakeCount>
           <systemPropertyVariables>
             <raft.server.jar>${project.basedir}/../../server/raft-server/target/raft-server.jar</raft.server.jar>
           </systemPropertyVariables>

@@ -14,7 +14,8 @@
   <properties>
     <main.class>io.reactorraft.simulation.SimulationMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
-    <surefire.jit.flags/>
+    <!-- Simulations run long enough for the optimizing compiler, if it inlines little. -->
+    <surefire.jit.flags>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600</surefire.jit.flags>
     <forkCount>2</forkCount>
   </properties>
 
@@ -53,6 +54,11 @@
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -16,7 +16,6 @@
     <module.name>io.reactorraft.testkit</module.name>
     <!-- Its tests compute, each on one thread: two classes run at once, each in a JVM of its own. -->
     <forkCount>2</forkCount>
-    <surefire.jit.flags/>
   </properties>
 
   <dependencies>
@@ -48,6 +47,11 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -131,5 +131,10 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

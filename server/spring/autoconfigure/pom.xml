@@ -26,8 +26,8 @@
     <jackson-3.version>3.1.10</jackson-3.version>
     <!-- Spring remembers class loaders softly; LifecycleTest looks for those that are held for good. -->
     <surefire.jvm.flags>-XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
-    <!-- Its tests mostly wait: two classes run at once, each in a JVM of its own. -->
-    <forkCount>2</forkCount>
+    <!-- Its tests mostly wait: three classes run at once, each in a JVM of its own. -->
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -213,6 +213,11 @@
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -50,5 +50,10 @@
       <artifactId>reactor-raft-coordination-marker</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

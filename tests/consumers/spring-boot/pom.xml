@@ -78,7 +78,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- For BlockHound, which adds methods to classes of the JDK. The application itself needs no flag. -->
-          <argLine>-XX:+AllowRedefinitionToAddDeleteMethods</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+AllowRedefinitionToAddDeleteMethods</argLine>
           <failIfNoTests>true</failIfNoTests>
           <systemPropertyVariables>
             <example.jar>${project.build.directory}/${project.build.finalName}.jar</example.jar>

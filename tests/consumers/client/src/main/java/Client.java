@@ -5,7 +5,6 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Path;
 import java.time.Duration;
 import reactor.util.retry.Retry;
 
@@ -15,13 +14,13 @@ public final class Client {
 
     private Client() {}
 
-    /** Argument: the server's jar. */
+    /** Arguments: the path of {@code java}, and the server's jar. */
     public static void main(String[] args) throws IOException, InterruptedException {
         String address = freeAddress();
         Process server = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-jar",
                         args[0],
+                        "-jar",
+                        args[1],
                         "serve",
                         "--id=n1",
                         "--data-dir=data",

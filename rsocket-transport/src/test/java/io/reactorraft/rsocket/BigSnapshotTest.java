@@ -2,6 +2,8 @@ package io.reactorraft.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,14 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code -Draft.snapshot.mib=2048} sends as much as a release has to get through; by default it is a quarter of a GiB, twice
- * the heap.
+ * The full campaign sends 2 GiB, and the sample twice the heap. On a quiet machine, {@code -Draft.snapshot.mib=2048} also judges the
+ * delay of heartbeats.
  */
 @DisplayName("A snapshot larger than the memory")
 class BigSnapshotTest {
 
-    private static final int MIB = Integer.getInteger("raft.snapshot.mib", 256);
-    private static final int RELEASE_MIB = 1_024;
+    private static final int MIB = Integer.getInteger("raft.snapshot.mib", Campaigns.share(2_048, 256));
+    private static final boolean MEASURES = Integer.getInteger("raft.snapshot.mib", 0) >= 1_024;
 
     /** On a machine that has nothing else to do. */
     private static final long MAX_P99_MICROS = 10_000;
@@ -31,14 +33,9 @@ class BigSnapshotTest {
     @Test
     void arrivesThoughItsConnectionBreaksHalfWay(@TempDir Path directory) throws IOException, InterruptedException {
         Path out = directory.resolve("out");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:MaxDirectMemorySize=128m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        BigSnapshot.class.getName(),
-                        String.valueOf(MIB))
+        Process process = new ProcessBuilder(Java.quick()
+                        .with("-Xmx128m", "-XX:MaxDirectMemorySize=128m")
+                        .running(BigSnapshot.class, String.valueOf(MIB)))
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();
@@ -51,7 +48,7 @@ class BigSnapshotTest {
         assertThat(process.exitValue()).as("%s", lines).isZero();
         assertThat(lines).contains("arrived whole");
         lines.forEach(System.out::println);
-        if (MIB >= RELEASE_MIB) {
+        if (MEASURES) {
             String heartbeats = lines.stream()
                     .filter(line -> line.startsWith("p99 of "))
                     .findFirst()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
 import io.reactorraft.rsocket.internal.frames.Purpose;
@@ -29,18 +30,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
-/**
- * Seeded junk without end, connections and streams by the thousand. A short form by default; {@code
- * -Draft.hostile.cases=100000 -Draft.hostile.connections=10000 -Draft.hostile.streams=100000} is what a release has to
- * stand, and {@code -Draft.hostile.seed} begins elsewhere.
- */
+/** Seeded junk without end, connections and streams by the thousand. {@code -Draft.hostile.seed} chooses other junk. */
 @Tag("campaign")
 @DisplayName("A flood of hostile input")
 class HostileFloodTest {
 
-    private static final int CASES = Integer.getInteger("raft.hostile.cases", 2_000);
-    private static final int CONNECTIONS = Integer.getInteger("raft.hostile.connections", 1_500);
-    private static final int STREAMS = Integer.getInteger("raft.hostile.streams", 20_000);
+    private static final int CASES = Integer.getInteger("raft.hostile.cases", Campaigns.areFull() ? 100_000 : 2_000);
+    private static final int CONNECTIONS =
+            Integer.getInteger("raft.hostile.connections", Campaigns.share(10_000, 1_500));
+    private static final int STREAMS = Integer.getInteger("raft.hostile.streams", Campaigns.share(100_000, 20_000));
     private static final long SEED = Long.getLong("raft.hostile.seed", 1);
 
     /** What all of it may take beside the heap; a single connection may make 128 MiB wait, and a flood shares it. */

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.node.LocalNode;
@@ -47,7 +48,7 @@ class ManyGroupsTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Math.max(1, 5 * Integer.getInteger("campaign.percent", 100) / 100));
+        return LongStream.rangeClosed(1, Campaigns.share(5, 1));
     }
 
     private static final class Simulated extends ManyGroups {

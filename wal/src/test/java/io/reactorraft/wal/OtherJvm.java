@@ -2,6 +2,7 @@ package io.reactorraft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,8 +17,7 @@ public final class OtherJvm {
 
     /** {@code flags}: for the JVM. */
     public OtherJvm(String... flags) {
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of(flags));
+        command.addAll(Java.quick().command(flags));
     }
 
     /** Runs the JVM through another command, such as {@code unshare}. */
@@ -35,7 +35,7 @@ public final class OtherJvm {
     public record Output(String last, String errors) {}
 
     public Output run(Class<?> program, Object... arguments) throws IOException, InterruptedException {
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
+        command.addAll(List.of("-cp", Java.classPath(), program.getName()));
         for (Object argument : arguments) {
             command.add(argument.toString());
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.testkit.SimulatedCluster;
 import io.reactorraft.testkit.Simulation;
 import java.time.Duration;
@@ -31,11 +32,7 @@ class EngineSimulationTest {
     @Test
     @Tag("campaign")
     void locksExcludeOverManySeeds() {
-        run(
-                1_000,
-                999
-                        + Long.getLong(
-                                "engine.seeds", Math.max(2, 20 * Integer.getInteger("campaign.percent", 100) / 100)));
+        run(1_000, 999 + Long.getLong("engine.seeds", Campaigns.share(20, 2)));
     }
 
     private static void run(long from, long to) {

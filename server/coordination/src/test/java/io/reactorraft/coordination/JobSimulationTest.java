@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.coordination.ModelGroup.Program;
 import io.reactorraft.coordination.proto.StoredJob;
+import io.reactorraft.harness.Campaigns;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class JobSimulationTest {
     @Tag("campaign")
     void jobsKeepTheirPromisesOverManySeeds() {
         long first = Long.getLong("jobs.first", 1_000);
-        long seeds = Long.getLong("jobs.seeds", Math.max(1, 2_000 * Integer.getInteger("campaign.percent", 100) / 100));
+        long seeds = Long.getLong("jobs.seeds", Campaigns.share(2_000, 1));
         run(first, first + seeds - 1, CoordinationState::apply);
     }
 

@@ -3,6 +3,7 @@ package io.reactorraft.coordination;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.coordination.ModelGroup.Program;
+import io.reactorraft.harness.Campaigns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,14 +27,7 @@ class LockSimulationTest {
     @Tag("campaign")
     void locksKeepTheirPromisesOverManySeeds() {
         long first = Long.getLong("locks.first", 1_000);
-        run(
-                first,
-                first
-                        + Long.getLong(
-                                "locks.seeds", Math.max(1, 1_500 * Integer.getInteger("campaign.percent", 100) / 100))
-                        - 1,
-                CoordinationState::apply,
-                DRIFT);
+        run(first, first + Long.getLong("locks.seeds", Campaigns.share(1_500, 1)) - 1, CoordinationState::apply, DRIFT);
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.reactorraft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,20 +81,19 @@ class LocksOfProcessesTest {
     private void start(String id) throws IOException {
         String name = id + "." + ++starts;
         names.put(id, name);
-        List<String> command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LockingProcess.class.getName(),
-                id,
-                name,
-                directory.resolve(id).toString(),
-                String.valueOf(server.port()),
-                members(),
-                String.join(",", LOCKS));
+        List<String> command = Java.quick()
+                .with(
+                        "-Xmx256m",
+                        "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
+                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED")
+                .running(
+                        LockingProcess.class,
+                        id,
+                        name,
+                        directory.resolve(id).toString(),
+                        String.valueOf(server.port()),
+                        members(),
+                        String.join(",", LOCKS));
         processes.put(
                 id,
                 new ProcessBuilder(command)

@@ -7,6 +7,7 @@ import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Put;
 import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.testkit.SimulatedCluster;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -27,7 +28,7 @@ class ReplicatedStateTest {
     @Test
     @Tag("campaign")
     void replicasAgreeOverManySeeds() {
-        int seeds = Math.max(1, 1_000 * Integer.getInteger("campaign.percent", 100) / 100);
+        int seeds = Campaigns.share(1_000, 1);
         check(1_000, 999 + seeds);
     }
 

@@ -2,9 +2,9 @@ package io.reactorraft.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +31,8 @@ class RaftServerTest {
     private record Ran(int code, String err) {}
 
     private static Ran put(String locale, String key) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", PUT, java, System.getProperty("java.class.path"), key);
+
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", PUT, Java.program(), Java.classPath(), key);
         builder.environment().put("LC_ALL", locale);
         Process process =
                 builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start();

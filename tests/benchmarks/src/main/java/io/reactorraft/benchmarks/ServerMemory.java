@@ -2,9 +2,9 @@ package io.reactorraft.benchmarks;
 
 import io.reactorraft.benchmarks.accounts.LinuxAccounts;
 import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,7 +33,7 @@ record ServerMemory(long heapBytes, long residentBytes) {
     }
 
     private static String jcmd(long pid, String command) throws InterruptedException {
-        String tool = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        String tool = Java.tool("jcmd");
         try {
             Process process = new ProcessBuilder(tool, Long.toString(pid), command)
                     .redirectErrorStream(true)

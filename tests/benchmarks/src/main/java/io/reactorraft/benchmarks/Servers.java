@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.processes.LogTail;
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,8 +110,7 @@ final class Servers implements AutoCloseable {
         } catch (IOException failed) {
             throw new BenchmarkException("cannot make " + plan.directory(), failed);
         }
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        List<String> command = Java.plain().command();
         command.addAll(plan.jvmFlags());
         command.addAll(List.of("-jar", plan.jar().toString(), "serve", "--id", id, "--cluster-id", "benchmark"));
         command.addAll(List.of("--data-dir", plan.directory().resolve(id).toString()));

@@ -1,4 +1,4 @@
-/** The command lines with which the integration tests and the torture start JVMs and servers. */
+/** The command line with which the integration tests and the torture start a server. */
 @NullMarked
 package io.reactorraft.launcher;
 

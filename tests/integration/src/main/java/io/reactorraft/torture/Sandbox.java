@@ -1,6 +1,6 @@
 package io.reactorraft.torture;
 
-import io.reactorraft.launcher.Java;
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

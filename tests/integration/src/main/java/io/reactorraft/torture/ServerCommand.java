@@ -1,6 +1,6 @@
 package io.reactorraft.torture;
 
-import io.reactorraft.launcher.Java;
+import io.reactorraft.harness.Java;
 import io.reactorraft.launcher.Serve;
 import java.io.File;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ record ServerCommand(Path jar, @Nullable Path patch) {
     }
 
     private List<String> of(String id, Wires wires, Path data, List<String> how) {
-        List<String> command = Java.withLog();
+        List<String> command = Java.quick().openedToLog().command("-XX:-UsePerfData", "-XX:ErrorFile=crash.log");
         Path where = jar.toAbsolutePath();
         command.addAll(List.of(
                 HEAP, "-cp", patch == null ? where.toString() : patch.toAbsolutePath() + File.pathSeparator + where));

@@ -1,6 +1,6 @@
 package io.reactorraft.torture;
 
-import io.reactorraft.launcher.Java;
+import io.reactorraft.harness.Java;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +55,10 @@ final class Victim implements AutoCloseable {
             List<String> more,
             Map<String, String> environment,
             Listener listener) {
-        List<String> command = Java.running(TortureMain.class, "-Xmx128m");
+        List<String> command = Java.quick()
+                .openedToLog()
+                .with("-Xmx128m", "-XX:-UsePerfData", "-XX:ErrorFile=crash.log")
+                .running(TortureMain.class);
         command.addAll(
                 List.of("drive", "--directory", directory.toAbsolutePath().toString(), "--seed", Long.toString(seed)));
         command.addAll(more);

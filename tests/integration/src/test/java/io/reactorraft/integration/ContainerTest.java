@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ class ContainerTest {
         command.addAll(List.of("sh", "-c", READ_ONLY, "sh", data.toString(), user));
         command.add("JAVA_TOOL_OPTIONS=" + only(recipe, "ENV JAVA_TOOL_OPTIONS=\"([^\"]*)\""));
         command.add("RAFT_DATA_DIR=" + data + "/" + only(recipe, "ENV RAFT_DATA_DIR=/data/(.*)"));
-        command.addAll(List.of(ServerProcess.java(), "-Xshare:on")); // it ends if it cannot use the archive
+        command.addAll(List.of(Java.program(), "-Xshare:on")); // it ends if it cannot use the archive
         command.addAll(List.of(only(recipe, "ENTRYPOINT \\[\"java\", \"(.*)\"]").split("\", +\"")));
         command.addAll(List.of("serve", "--id", "n1"));
         command.addAll(List.of("--http-listen", "127.0.0.1:" + ports.get(0)));
@@ -65,7 +66,7 @@ class ContainerTest {
     }
 
     private void build(String step) {
-        String path = "PATH=" + Path.of(ServerProcess.java()).getParent() + ":" + System.getenv("PATH");
+        String path = "PATH=" + Path.of(Java.program()).getParent() + ":" + System.getenv("PATH");
         try (ServerProcess shell =
                 ServerProcess.run(directory.resolve("logs"), "build", List.of("env", path, "sh", "-c", step))) {
             assertThat(shell.awaitExit(SOON)).as(shell.everything()).isZero();
@@ -80,14 +81,7 @@ class ContainerTest {
 
     private static boolean mayMount() {
         try {
-            return new ProcessBuilder(
-                                    "unshare",
-                                    "--mount",
-                                    "setpriv",
-                                    "--reuid",
-                                    "10001",
-                                    ServerProcess.java(),
-                                    "-version")
+            return new ProcessBuilder("unshare", "--mount", "setpriv", "--reuid", "10001", Java.program(), "-version")
                             .redirectErrorStream(true)
                             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                             .start()

@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftConfig;
+import io.reactorraft.harness.Campaigns;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("campaign")
 class CyclesTest {
-    private static final int CYCLES =
-            Integer.getInteger("raft.cycles", Math.max(30, Integer.getInteger("campaign.percent", 100)));
+    private static final int CYCLES = Integer.getInteger("raft.cycles", Campaigns.share(100, 30));
 
     private static final RaftConfig HURRIED =
             RaftConfig.defaults().withTimeouts(Duration.ofMillis(10), Duration.ofMillis(100));

@@ -1,6 +1,6 @@
 package io.reactorraft.integration;
 
-import io.reactorraft.launcher.Java;
+import io.reactorraft.harness.Java;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -25,12 +25,14 @@ final class GroupsProcess implements AutoCloseable {
      * @param told gets each line that the process writes
      */
     GroupsProcess(Path errors, List<String> arguments, Consumer<String> told) {
-        List<String> command = Java.running(
-                GroupsMember.class,
-                "-Xmx512m",
-                "-Dchronicle.analytics.disable=true",
-                "-Dchronicle.announcer.disable=true",
-                "-Dchronicle.disk.monitor.disable=true");
+        List<String> command = Java.quick()
+                .openedToLog()
+                .with(
+                        "-Xmx512m",
+                        "-Dchronicle.analytics.disable=true",
+                        "-Dchronicle.announcer.disable=true",
+                        "-Dchronicle.disk.monitor.disable=true")
+                .running(GroupsMember.class);
         command.addAll(arguments);
         try {
             process = new ProcessBuilder(command)

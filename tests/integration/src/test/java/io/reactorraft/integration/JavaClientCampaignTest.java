@@ -8,6 +8,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.client.Keys;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.client.RaftClientBuilder;
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +84,7 @@ class JavaClientCampaignTest {
     private static List<String> server() {
         return MEASURES
                 ? List.of(
-                        ServerProcess.java(),
+                        Java.program(),
                         "-jar",
                         ServerProcess.JAR.toAbsolutePath().toString())
                 : QuickStart.jar();

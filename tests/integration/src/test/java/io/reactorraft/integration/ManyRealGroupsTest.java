@@ -4,6 +4,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.rsocket.RSocketTransport;
 import io.reactorraft.rsocket.RSocketTransportConfig;
 import io.reactorraft.testkit.FreePorts;
@@ -17,9 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups that share real sockets and a real log, each with a fate of its own. */
@@ -30,9 +29,8 @@ class ManyRealGroupsTest {
         run(directory, 10);
     }
 
-    @Tag("campaign")
     @Test
-    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
+    @FullCampaign
     void fiftyDoNotNoticeEachOther(@TempDir Path directory) {
         run(directory, 50);
     }

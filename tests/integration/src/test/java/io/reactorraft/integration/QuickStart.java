@@ -1,97 +1,106 @@
 package io.reactorraft.integration;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.harness.Java;
 import io.reactorraft.launcher.Serve;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * How the jar is started by tests. Most of their time went into starts of JVMs, a hundred of them: with the first compiler
- * alone, and what a server loads mapped from an archive, a start costs a third of the work.
+ * How tests start the jar. They do so hundreds of times, and an archive of its classes halves the work of a start. The first JVM that
+ * needs the archive makes it for all others.
  */
 final class QuickStart {
-    private static final List<String> FLAGS = List.of(
-            "-Xmx256m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            // without an archive, or with one that does not fit, a start is slower, and says nothing of it
-            "-Xshare:auto",
-            "-Xlog:cds=off",
-            "-Xlog:cds+dynamic=off");
+    private static final Java JAVA = Java.quick().with("-Xmx256m");
+    private static final Path FOLDER = Path.of("target/quick-start").toAbsolutePath();
+    private static final Path ARCHIVE = FOLDER.resolve("server.jsa");
 
-    private static final List<String> COMMAND = command();
+    private static @Nullable List<String> command;
 
     private QuickStart() {}
 
     /** {@code java … -jar raft-server.jar}, to which arguments are added. */
-    static List<String> jar() {
-        return COMMAND;
-    }
-
-    private static List<String> command() {
-        List<String> command = new ArrayList<>();
-        command.add(ServerProcess.java());
-        command.addAll(FLAGS);
-        try {
-            Path folder = Files.createTempDirectory("quick-start-");
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
-            Path archive = folder.resolve("server.jsa");
-            record(archive, folder);
-            if (Files.exists(archive)) {
-                command.add("-XX:SharedArchiveFile=" + archive);
+    static synchronized List<String> jar() {
+        if (command == null) {
+            try (FileChannel lock = FileChannel.open(FOLDER.resolveSibling("quick-start.lock"), CREATE, WRITE)) {
+                lock.lock();
+                provideArchive();
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
             }
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+            command = List.copyOf(JAVA.with("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:cds=off")
+                    .running(ServerProcess.JAR));
         }
-        command.addAll(List.of("-jar", ServerProcess.JAR.toAbsolutePath().toString()));
-        return List.copyOf(command);
+        return command;
     }
 
-    /** Of a server that comes up, leads, and ends. Where this does not come about, starts take longer, and no harm is done. */
-    private static void record(Path archive, Path folder) throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        List<String> command = new ArrayList<>(List.of(ServerProcess.java()));
-        command.addAll(FLAGS);
-        command.addAll(List.of(
-                "-XX:ArchiveClassesAtExit=" + archive,
-                "-XX:ErrorFile=" + folder.resolve("crash.log"), // JDK 17 crashes here at times
-                "-jar",
-                ServerProcess.JAR.toAbsolutePath().toString()));
-        String peer = "127.0.0.1:" + ports.get(0);
-        Serve serve = new Serve("quick-start", "n1", folder.resolve("data"), peer, "127.0.0.1:" + ports.get(1));
-        Path said = folder.resolve("said");
-        Process process = new ProcessBuilder(serve.command(command, List.of("--initial-cluster", "n1=" + peer)))
-                .redirectErrorStream(true)
-                .redirectOutput(said.toFile())
-                .start();
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (process.isAlive()
-                && System.nanoTime() < end
-                && !Files.readString(said, StandardCharsets.ISO_8859_1).contains("is leader")) {
-            ServerProcess.pause();
+    private static void provideArchive() throws IOException {
+        Path madeFor = FOLDER.resolve("made-for.txt");
+        String present = JAVA.running(ServerProcess.JAR) + " " + Runtime.version() + " "
+                + Files.getLastModifiedTime(ServerProcess.JAR);
+        if (Files.exists(madeFor) && Files.readString(madeFor).equals(present)) {
+            return;
         }
-        process.destroy();
-        try {
-            if (!process.waitFor(2, TimeUnit.MINUTES) || process.exitValue() != 0) {
-                process.destroyForcibly();
-                Files.deleteIfExists(archive);
-            }
-        } catch (InterruptedException interrupted) {
-            throw new AssertionError(interrupted);
-        }
+        Folders.delete(Files.createDirectories(FOLDER));
+        Files.createDirectories(FOLDER);
+        Path classes = Files.write(FOLDER.resolve("classes.list"), usualClasses());
+        Java archived = JAVA.with("-XX:SharedArchiveFile=" + ARCHIVE);
+        String jar = ServerProcess.JAR.toAbsolutePath().toString();
+        run(archived.command("-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-cp", jar));
+        // Without this flag, Java passes over an archive that does not fit, and the tests only get slow.
+        run(archived.with("-Xshare:on").running(ServerProcess.JAR, "--version"));
+        Files.writeString(madeFor, present);
     }
 
-    private static void delete(Path folder) {
-        try {
-            Folders.delete(folder);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+    /** What a server and a command load for a write. */
+    private static List<String> usualClasses() throws IOException {
+        Path ofServer = FOLDER.resolve("server.list");
+        Path ofCommand = FOLDER.resolve("command.list");
+        String peer = "127.0.0.1:" + FreePorts.one();
+        String http = "127.0.0.1:" + FreePorts.one();
+        List<String> serve = new Serve("quick-start", "n1", FOLDER.resolve("data"), peer, http)
+                .command(listingClasses(ofServer), List.of("--initial-cluster", "n1=" + peer));
+        try (ServerProcess server = ServerProcess.run(FOLDER, "server", serve)) {
+            server.awaitOut(line -> line.startsWith("ready id=n1 "), ServerCluster.SOON);
+            run(listingClasses(ofCommand, "put", "key", "value", "--endpoints=http://" + http, "--timeout=60s"));
+            server.signal("TERM");
+            server.awaitExit(ServerCluster.SOON);
+        }
+        List<String> lines = new ArrayList<>(wholeLines(ofServer));
+        lines.addAll(wholeLines(ofCommand));
+        return lines.stream()
+                // Java 17 fails on lambdas for picocli. Later versions number the classes anew in each list.
+                .filter(line -> !line.matches("@lambda-proxy.*picocli.*|@cp .*|.* source: .*"))
+                .map(line -> line.replaceFirst(" id: \\d+$", ""))
+                .distinct()
+                .toList();
+    }
+
+    /** A JVM that halts may leave its last line half written. */
+    private static List<String> wholeLines(Path list) throws IOException {
+        List<String> lines = Files.readAllLines(list);
+        return lines.subList(0, lines.size() - 1);
+    }
+
+    private static List<String> listingClasses(Path list, String... arguments) {
+        return JAVA.with("-XX:DumpLoadedClassList=" + list).running(ServerProcess.JAR, arguments);
+    }
+
+    private static void run(List<String> command) {
+        try (ServerProcess process = ServerProcess.run(FOLDER, "step", command)) {
+            assertThat(process.awaitExit(ServerCluster.SOON))
+                    .as(process.everything())
+                    .isZero();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -103,7 +104,7 @@ class ReadmeProgramTest {
         return List.of(
                 "sh",
                 "-c",
-                "cd '" + directory + "' && exec '" + ServerProcess.java() + "' -cp '" + directory + ":"
+                "cd '" + directory + "' && exec '" + Java.program() + "' -cp '" + directory + ":"
                         + System.getProperty("java.class.path") + "' HelloLeadership " + id);
     }
 }

@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.reactorraft.harness.Java;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ enum Released {
     List<String> server() {
         Path jar = FOLDER.resolve("target/" + commit + "/server/raft-server/target/raft-server.jar");
         assumeTrue(Files.exists(jar), () -> "skipped: run tests/released/build " + commit + " first");
-        List<String> command = new ArrayList<>(List.of(ServerProcess.java()));
+        List<String> command = new ArrayList<>(List.of(Java.program()));
         command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of("-jar", jar.toAbsolutePath().toString()));
         return command;

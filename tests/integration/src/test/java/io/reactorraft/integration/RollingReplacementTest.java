@@ -3,13 +3,13 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.harness.FullCampaign;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +24,7 @@ class RollingReplacementTest {
     Path directory;
 
     @Test
-    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
+    @FullCampaign
     void allThreeAreReplacedOneAfterAnother() throws InterruptedException {
         try (ServerCluster cluster = ServerCluster.start(directory);
                 WritesOnce load = new WritesOnce(cluster.members());

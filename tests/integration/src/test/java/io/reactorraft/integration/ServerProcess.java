@@ -1,6 +1,5 @@
 package io.reactorraft.integration;
 
-import io.reactorraft.launcher.Java;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -94,10 +93,6 @@ final class ServerProcess implements AutoCloseable {
         } catch (IOException | InterruptedException without) {
             return false;
         }
-    }
-
-    static String java() {
-        return Java.program();
     }
 
     /** Waits until a line of standard output fits, and returns it. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.client.RaftClientBuilder;
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,7 +74,7 @@ final class ServersForClients implements AutoCloseable {
 
     /** The heap of each member after a full collection, and what the system has given its process. */
     List<String> memory() throws IOException {
-        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        String jcmd = Java.tool("jcmd");
         List<String> all = new ArrayList<>();
         for (String id : members.ids()) {
             String pid = Long.toString(members.process(id).pid());

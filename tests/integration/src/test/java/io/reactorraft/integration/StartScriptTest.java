@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,13 +32,21 @@ class StartScriptTest {
     Path directory;
 
     private final List<Integer> ports = FreePorts.find(2);
-    private Path javaHome = Path.of(System.getProperty("java.home"));
+    private Path javaHome = Java.home();
+
+    /** The script makes its archive at the lowest priority. Beside other tests that takes minutes, so this {@code nice} lowers nothing. */
+    @BeforeEach
+    void replaceNice() throws IOException {
+        Path nice = Files.createDirectory(directory.resolve("bin")).resolve("nice");
+        Files.writeString(nice, "#!/bin/sh\n[ \"$1 $2\" = '-n 19' ] && shift 2 && exec \"$@\"\n");
+        assertThat(nice.toFile().setExecutable(true)).isTrue();
+    }
 
     /** With a large heap, Java has other pointers, and needs another archive. */
     @ParameterizedTest
     @ValueSource(strings = {"-Xmx1g", "-Xmx40g"})
     void laterStartsUseTheArchiveOfTheFirstOneUntilTheJarChanges(String heap) throws IOException {
-        String options = "JAVA_OPTS=" + heap + " -Xlog:class+load";
+        String options = "JAVA_OPTS=" + heap + " -XX:TieredStopAtLevel=1 -Xlog:class+load";
         Path jar = install("programs");
         try (ServerProcess first = serve(options)) {
             awaitArchive();
@@ -69,7 +79,7 @@ class StartScriptTest {
     void java25MakesAnArchiveThatFitsCompactHeaders() throws IOException {
         install("programs");
         javaHome = NewerJava.home();
-        String options = "JAVA_OPTS=-XX:+UseCompactObjectHeaders -Xlog:class+load";
+        String options = "JAVA_OPTS=-XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -Xlog:class+load";
         try (ServerProcess first = serve(options)) {
             awaitArchive();
             stop(first);
@@ -192,6 +202,7 @@ class StartScriptTest {
     private ServerProcess run(List<String> variables, String... arguments) {
         List<String> command = new ArrayList<>(List.of("env", "JAVA_HOME=" + javaHome));
         command.add("CACHE_DIRECTORY=" + cache());
+        command.add("PATH=" + directory.resolve("bin") + ":" + System.getenv("PATH"));
         command.addAll(variables);
         command.add(directory.resolve("link").toString());
         command.addAll(List.of(arguments));

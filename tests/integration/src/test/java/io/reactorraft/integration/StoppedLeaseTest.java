@@ -2,7 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.launcher.Java;
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,7 +112,7 @@ class StoppedLeaseTest {
                 .collect(Collectors.joining(","));
         for (int i = 1; i <= 3; i++) {
             String id = "n" + i;
-            List<String> command = Java.running(LeaseMember.class, "-Xmx128m");
+            List<String> command = Java.quick().openedToLog().with("-Xmx128m").running(LeaseMember.class);
             command.addAll(List.of(id, directory.resolve(id).toString(), list));
             members.put(id, ServerProcess.run(directory.resolve("logs"), id, command));
         }

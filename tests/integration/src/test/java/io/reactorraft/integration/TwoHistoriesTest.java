@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.harness.FullCampaign;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +25,7 @@ class TwoHistoriesTest {
     Path directory;
 
     @Test
-    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
+    @FullCampaign
     void anOlderCopyIsPutBackWhileAnotherMemberWasOff() throws IOException {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             write(cluster, "n1", "a");

@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -105,7 +106,7 @@ class WrongUsageTest {
     void flagsForTheJvmAreNotNeeded() {
         // without -jar the manifest's Add-Opens do not count
         List<String> command = new ArrayList<>(
-                List.of(ServerProcess.java(), "-cp", ServerProcess.JAR.toString(), "io.reactorraft.server.RaftServer"));
+                List.of(Java.program(), "-cp", ServerProcess.JAR.toString(), "io.reactorraft.server.RaftServer"));
         command.addAll(serve("n1", FreePorts.one()));
         try (ServerProcess process = ServerProcess.run(directory.resolve("logs"), "flags", command)) {
             process.awaitOut(line -> line.startsWith("ready id=n1 "), SOON);

@@ -10,10 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A short run of the campaign in which members come and go, too. Each change is to be answered within a minute, and a machine that
- * others use may miss that once: so a second run decides, and the build says that there was one.
- */
+/** A short run of the campaign in which members come and go, too. */
 @Tag("campaign")
 class TortureOfMembersTest {
 
@@ -42,6 +39,7 @@ class TortureOfMembersTest {
                 "--directory",
                 directory.resolve("run").toString());
 
+        System.out.print(said);
         assertThat(said.toString())
                 .contains("membership=", " calls, ")
                 .doesNotContain("VIOLATION")

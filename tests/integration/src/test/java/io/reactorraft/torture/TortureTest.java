@@ -3,6 +3,7 @@ package io.reactorraft.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.integration.FirstFailureStands;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,7 +30,7 @@ class TortureTest {
 
     @Test
     void nothingIsLostInAFewKills() throws Exception {
-        String times = Integer.getInteger("campaign.percent", 100) < 100 ? "2" : "6";
+        String times = Campaigns.areFull() ? "6" : "2";
         assertThat(torture("kill", "--times", times, "--seed", "7"))
                 .as("%s", said)
                 .isZero();
@@ -66,7 +67,7 @@ class TortureTest {
         int exit = torture(
                 "run",
                 "--minutes",
-                Integer.toString(Math.max(1, 2 * Integer.getInteger("campaign.percent", 100) / 100)),
+                Integer.toString(Campaigns.share(2, 1)),
                 "--seed",
                 "7",
                 "--nemesis",
@@ -74,6 +75,7 @@ class TortureTest {
                 "--server",
                 System.getProperty("raft.server.jar"));
 
+        System.out.print(said);
         // Whether enough went well to prove much depends on the machine; whether all of it was right does not.
         assertThat(said.toString())
                 .contains(" calls, ")

@@ -2,6 +2,7 @@ package io.reactorraft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.simulation.deployment.DeploymentRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -15,13 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A group that looks after itself stays one group under its controller, and the simulation notices when it does not. */
 @Tag("campaign")
 class DeploymentTest {
-    private static final int PERCENT = Integer.getInteger("campaign.percent", 100);
 
     private final StringWriter out = new StringWriter();
 
     @Test
     void nothingIsViolatedAndAllIsReached() {
-        int seeds = PERCENT < 100 ? Math.max(25, 2 * PERCENT) : 3_000;
+        int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(200, 25);
 
         assertThat(run("deployment", "--seeds", "1.." + seeds)).as("%s", out).isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
@@ -44,7 +44,7 @@ class DeploymentTest {
 
     @Test
     void nothingGrowsWithTheInstancesThatHaveGone() {
-        int instances = Math.max(100, 5 * PERCENT);
+        int instances = Campaigns.share(500, 100);
 
         assertThat(run("growth", "--instances", "" + instances)).as("%s", out).isZero();
         assertThat(out.toString()).contains("after " + instances + ": 5 members");
@@ -53,7 +53,7 @@ class DeploymentTest {
     /** Each bug has all classes loaded once more, so a short campaign tries one. */
     @Test
     void theWeakeningsOfTheBootstrapAreNoticed() {
-        List<String> bugs = PERCENT < 100 ? List.of("B03") : List.of("B01", "B02", "B03", "B04", "B05", "B06");
+        List<String> bugs = Campaigns.areFull() ? List.of("B01", "B02", "B03", "B04", "B05", "B06") : List.of("B03");
         List<String> arguments = new ArrayList<>(List.of("bugs", "--no-control", "--seeds", "200"));
         arguments.addAll(List.of("--patches", "seeded-bugs", "--sources", "../../reactor-raft/src/main/java"));
         arguments.addAll(bugs);

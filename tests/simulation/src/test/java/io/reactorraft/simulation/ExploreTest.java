@@ -2,6 +2,7 @@ package io.reactorraft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.testkit.FaultMode;
 import io.reactorraft.testkit.SimulationReport;
 import java.io.PrintWriter;
@@ -35,7 +36,7 @@ class ExploreTest {
 
     /** The share of these seeds that {@code campaign.percent} asks for. Fewer than 20 seeds would miss the rare faults. */
     private static SeedRange sample(int seeds) {
-        return new SeedRange(1, Math.max(20, seeds * Integer.getInteger("campaign.percent", 100) / 100));
+        return new SeedRange(1, Campaigns.share(seeds, 20));
     }
 
     private static void assertHolds(FaultMode mode, SeedRange seeds, Layer... layers) throws InterruptedException {

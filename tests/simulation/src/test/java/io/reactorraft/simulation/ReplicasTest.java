@@ -2,6 +2,7 @@ package io.reactorraft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,7 +21,7 @@ class ReplicasTest {
 
     @Test
     void nothingIsViolatedAndAllIsReached() {
-        int seeds = Math.max(30, 300 * Integer.getInteger("campaign.percent", 100) / 100);
+        int seeds = Campaigns.share(300, 30);
 
         assertThat(run("replicas", "--seeds", "1.." + seeds)).as("%s", out).isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");

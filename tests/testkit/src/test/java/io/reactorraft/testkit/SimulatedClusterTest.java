@@ -8,6 +8,7 @@ import io.reactorraft.Applied;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
+import io.reactorraft.harness.Campaigns;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,9 +78,9 @@ class SimulatedClusterTest {
         SimulatedCluster<Long, Long> cluster = SimulatedCluster.of(Counter::new)
                 .commands(random -> random.nextLong(-1, 10))
                 .asPart();
-        int percent = Integer.getInteger("campaign.percent", 100);
-        cluster.check(1_000, 1_000 + 6L * percent);
-        cluster.nodes(5).changingMembers().check(2_000, 2_000 + 2L * percent);
+
+        cluster.check(1_000, 1_000 + Campaigns.share(600, 1));
+        cluster.nodes(5).changingMembers().check(2_000, 2_000 + Campaigns.share(200, 1));
     }
 
     @Test

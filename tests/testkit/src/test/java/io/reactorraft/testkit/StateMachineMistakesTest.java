@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
+import io.reactorraft.harness.Campaigns;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -131,7 +133,15 @@ class StateMachineMistakesTest {
     void aSoundOnePasses() {
         SimulatedCluster.of(Counter::new)
                 .commands(random -> random.nextLong(1, 10))
-                .check(1, SEEDS);
+                .check(1, 10);
+    }
+
+    @Tag("campaign")
+    @Test
+    void aSoundOnePassesOnFurtherSeeds() {
+        SimulatedCluster.of(Counter::new)
+                .commands(random -> random.nextLong(1, 10))
+                .check(11, 10 + Campaigns.share(SEEDS - 10, 1));
     }
 
     @Test

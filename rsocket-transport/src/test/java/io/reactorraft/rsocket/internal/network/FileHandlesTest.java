@@ -2,13 +2,13 @@ package io.reactorraft.rsocket.internal.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import io.reactorraft.rsocket.MemberWithFewHandles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,17 +44,9 @@ class FileHandlesTest {
     @Tag("campaign")
     @Test
     void aMemberKeepsHandlesForItsLogSaysSoOnceAndGoesOnLater() throws Exception {
-        Process member = new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        "ulimit -n 200 && exec \"$@\"",
-                        "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        MemberWithFewHandles.class.getName())
-                .redirectErrorStream(true)
-                .start();
+        List<String> command = Java.quick().running(MemberWithFewHandles.class);
+        command.addAll(0, List.of("sh", "-c", "ulimit -n 200 && exec \"$@\"", "sh"));
+        Process member = new ProcessBuilder(command).redirectErrorStream(true).start();
         List<Socket> flood = new ArrayList<>();
         try (BufferedReader said =
                 new BufferedReader(new InputStreamReader(member.getInputStream(), StandardCharsets.UTF_8))) {
@@ -83,13 +75,9 @@ class FileHandlesTest {
     @Tag("campaign")
     @Test
     void aMemberWhoseJavaCannotCountHandlesIsReached() throws Exception {
-        Process member = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--limit-modules",
-                        "java.se,jdk.unsupported",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        MemberWithFewHandles.class.getName())
+        Process member = new ProcessBuilder(Java.quick()
+                        .with("--limit-modules", "java.se,jdk.unsupported")
+                        .running(MemberWithFewHandles.class))
                 .redirectErrorStream(true)
                 .start();
         try (BufferedReader said =

@@ -7,9 +7,9 @@ import io.reactorraft.Committed;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.coordination.store.proto.SettingsChange;
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
@@ -24,14 +24,9 @@ class StoreMemoryTest {
     @Test
     void aStoreOfSmallEntriesIsFullBeforeItsHeapIs() throws IOException, InterruptedException {
         long heap = StoreSettings.heapBytes(QUOTA, StoreSettings.AT_FIRST.getHistory()) + BESIDE_THE_STORE;
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + heap,
-                        "-XX:+UseSerialGC",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Fills.class.getName())
+        Process process = new ProcessBuilder(Java.quick()
+                        .with("-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError")
+                        .running(Fills.class))
                 .redirectErrorStream(true)
                 .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.reactorraft.server.Durations;
+import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -87,10 +88,7 @@ class EndpointsTest {
         Endpoints endpoints = endpoints(url(), "60s");
         assertThat(endpoints.ask(URI.create(url()), "/v1/status")).isNull();
         String refusal = endpoints.silence();
-        int free;
-        try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = closed.getLocalPort();
-        }
+        int free = FreePorts.one();
         assertThat(endpoints.ask(URI.create("http://127.0.0.1:" + free), "/v1/status"))
                 .isNull();
         assertThat(endpoints.isRefused()).isTrue();

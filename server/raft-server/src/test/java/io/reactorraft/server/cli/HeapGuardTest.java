@@ -2,9 +2,9 @@ package io.reactorraft.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -86,13 +86,7 @@ class HeapGuardTest {
     @Tag("campaign")
     @Test
     void aRealProcessEnds() throws IOException, InterruptedException {
-        Process filled = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx32m",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Fills.class.getName())
+        Process filled = new ProcessBuilder(Java.quick().with("-Xmx32m").running(Fills.class))
                 .redirectErrorStream(true)
                 .start();
         String said = new String(filled.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

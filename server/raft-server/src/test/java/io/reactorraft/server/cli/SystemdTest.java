@@ -14,16 +14,14 @@ import io.netty.channel.epoll.EpollDomainDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainDatagramPacket;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.reactorraft.harness.Java;
 import io.reactorraft.server.RaftServer;
 import io.reactorraft.server.Tools;
+import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -77,16 +75,8 @@ class SystemdTest {
     }
 
     private Process serve(Path socket) throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("--add-"))
-                .forEach(command::add);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), RaftServer.class.getName(), "serve"));
+        int port = FreePorts.one();
+        List<String> command = Java.quick().openedToLog().running(RaftServer.class, "serve");
         command.addAll(
                 List.of("--id", "n1", "--data-dir", directory.resolve("data").toString()));
         command.addAll(List.of("--initial-cluster", "n1=127.0.0.1:" + port, "--http-listen", "127.0.0.1:0"));

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -214,7 +215,7 @@ class LeadershipRouteTest {
     private static boolean isTaken(HttpFixture http, long before) {
         long end = System.nanoTime() + Duration.ofSeconds(4).toNanos();
         while (http.node.taken() == before && System.nanoTime() < end) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(10_000);
         }
         return http.node.taken() > before;
     }

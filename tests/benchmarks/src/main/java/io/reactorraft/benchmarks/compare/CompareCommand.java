@@ -5,6 +5,7 @@ import io.reactorraft.benchmarks.processes.JavaCommand;
 import io.reactorraft.benchmarks.processes.RunScope;
 import io.reactorraft.benchmarks.results.ResultPicture;
 import io.reactorraft.benchmarks.results.ResultTable;
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -240,7 +241,7 @@ public final class CompareCommand implements Callable<Integer> {
             for (int turn = 0; turn < turns; turn++) {
                 for (Entrant entrant : entrants) {
                     try (RunScope scope = new RunScope()) {
-                        RunningSystem system = start(entrant, JavaCommand.withoutFlags(), scope);
+                        RunningSystem system = start(entrant, Java.plain().command(), scope);
                         double first = system.secondsToFirstLock();
                         system.turn(load, duration(seconds))
                                 .ifPresent(line -> note(line.with("firstLockSeconds", first, 2), delay));

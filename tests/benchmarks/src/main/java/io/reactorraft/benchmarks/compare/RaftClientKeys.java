@@ -4,9 +4,9 @@ import io.reactorraft.Codec;
 import io.reactorraft.benchmarks.load.Contender;
 import io.reactorraft.benchmarks.load.Place;
 import io.reactorraft.benchmarks.load.ServerProgram;
-import io.reactorraft.benchmarks.processes.JavaCommand;
 import io.reactorraft.client.Keys;
 import io.reactorraft.client.RaftClient;
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class RaftClientKeys implements Contender.Writes, Contender.Reads {
     }
 
     private static List<String> serve(Place place) {
-        List<String> command = JavaCommand.withoutFlags();
+        List<String> command = Java.plain().command();
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-jar", System.getProperty(SERVER_JAR), "serve", "--id", Place.id(place.index())));
         command.addAll(

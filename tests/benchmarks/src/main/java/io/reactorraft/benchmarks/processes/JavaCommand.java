@@ -1,7 +1,6 @@
 package io.reactorraft.benchmarks.processes;
 
-import java.nio.file.Path;
-import java.util.ArrayList;
+import io.reactorraft.harness.Java;
 import java.util.List;
 
 /** How the JVM of a measured process is started. */
@@ -24,15 +23,9 @@ public final class JavaCommand {
 
     private JavaCommand() {}
 
-    /** This JVM's program alone. The caller may add to the list. */
-    public static List<String> withoutFlags() {
-        return new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-    }
-
     /** The program, and the flags that every member gets. The caller may add to the list. */
     public static List<String> withFlags() {
-        List<String> command = withoutFlags();
+        List<String> command = Java.plain().command();
         command.addAll(COMMON_FLAGS);
         command.addAll(MAPPING_FLAGS);
         if (Runtime.version().feature() >= JDK_THAT_ASKS_FOR_NATIVE_ACCESS) {

@@ -14,6 +14,7 @@ import io.reactorraft.Role;
 import io.reactorraft.Session;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.internal.proposal.KnownRules;
 import io.reactorraft.proto.Standing;
 import io.reactorraft.proto.StateMachineKind;
@@ -231,7 +232,7 @@ class UndoneEntryTest {
     }
 
     static LongStream manySeeds() {
-        return LongStream.rangeClosed(1_150, 1_150 + 150L * Integer.getInteger("campaign.percent", 100) / 100);
+        return LongStream.rangeClosed(1_150, 1_150 + Campaigns.share(150, 0));
     }
 
     /** Nobody may be told to skip the entry by which the others have undone one: this member would go on with what they took back. */

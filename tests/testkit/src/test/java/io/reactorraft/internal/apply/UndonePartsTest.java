@@ -8,10 +8,12 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
 import io.reactorraft.VirtualCluster.Locks;
+import io.reactorraft.harness.Campaigns;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -83,6 +85,17 @@ class UndonePartsTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 60);
+        return LongStream.rangeClosed(1, 12);
+    }
+
+    @Tag("campaign")
+    @ParameterizedTest
+    @MethodSource("furtherSeeds")
+    void allStateMachinesAgreeOnFurtherSeeds(long seed) {
+        allStateMachinesAgreeWhateverHappensMeanwhile(seed);
+    }
+
+    static LongStream furtherSeeds() {
+        return LongStream.rangeClosed(13, 12 + Campaigns.share(160, 1));
     }
 }

@@ -13,6 +13,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RealNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.TestContext;
+import io.reactorraft.harness.Java;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Transport;
@@ -22,7 +23,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -165,12 +165,7 @@ public class ErrorWatchTest {
         String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(each -> !each.contains("logback"))
                 .collect(Collectors.joining(File.pathSeparator));
-        Process program = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        classPath,
-                        NodeWithoutLogging.class.getName())
+        Process program = new ProcessBuilder(Java.quick().command("-cp", classPath, NodeWithoutLogging.class.getName()))
                 .redirectErrorStream(true)
                 .start();
         String said = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Leadership;
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,14 +88,13 @@ class ThreeInstancesTest {
     }
 
     private Instance start(String id, String members, int port) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-jar",
-                        System.getProperty("example.jar", "target/hello-leadership.jar"),
-                        "--reactor-raft.id=" + id,
-                        "--reactor-raft.members=" + members,
-                        "--reactor-raft.data-dir=" + directory.resolve(id),
-                        "--server.port=" + port)
+        Process process = new ProcessBuilder(Java.quick()
+                        .running(
+                                Path.of(System.getProperty("example.jar", "target/hello-leadership.jar")),
+                                "--reactor-raft.id=" + id,
+                                "--reactor-raft.members=" + members,
+                                "--reactor-raft.data-dir=" + directory.resolve(id),
+                                "--server.port=" + port))
                 .redirectErrorStream(true)
                 .redirectOutput(log(id).toFile())
                 .start();

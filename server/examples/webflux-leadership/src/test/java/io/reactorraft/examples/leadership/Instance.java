@@ -1,6 +1,7 @@
 package io.reactorraft.examples.leadership;
 
 import io.reactorraft.Leadership;
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -44,19 +45,15 @@ final class Instance implements AutoCloseable {
     static Instance start(String id, Path directory, String members, int port) {
         Path log = directory.resolve(id + ".log");
         try {
-            Process process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Xmx256m",
-                            "-XX:+UseSerialGC",
-                            "-XX:TieredStopAtLevel=1",
-                            "-jar",
-                            JAR.toString(),
-                            "--server.port=" + port,
-                            "--spring.lifecycle.timeout-per-shutdown-phase=" + HELD_UP.toMinutes() + "m",
-                            "--reactor-raft.id=" + id,
-                            "--reactor-raft.data-dir=" + directory.resolve(id),
-                            "--reactor-raft.members=" + members)
+            Process process = new ProcessBuilder(Java.quick()
+                            .with("-Xmx256m")
+                            .running(
+                                    JAR,
+                                    "--server.port=" + port,
+                                    "--spring.lifecycle.timeout-per-shutdown-phase=" + HELD_UP.toMinutes() + "m",
+                                    "--reactor-raft.id=" + id,
+                                    "--reactor-raft.data-dir=" + directory.resolve(id),
+                                    "--reactor-raft.members=" + members))
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();

@@ -3,6 +3,8 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.reactorraft.harness.FullCampaign;
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,9 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The clocks need libfaketime: Debian's package of that name, or the file in the environment variable {@code LIBFAKETIME}.
  */
-@Tag("campaign")
-@DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
+@FullCampaign
 class CronCampaignTest {
     private static final int SECONDS = Integer.getInteger("cron.seconds", 600);
     private static final long SEED = Long.getLong("cron.seed", System.nanoTime());
@@ -196,22 +195,18 @@ class CronCampaignTest {
     }
 
     private void start(String id) throws IOException {
-        ProcessBuilder process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        CronInstance.class.getName(),
-                        "--reactor-raft.id=" + id,
-                        "--reactor-raft.members=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
-                                .formatted(ports.get(0), ports.get(1), ports.get(2)),
-                        "--reactor-raft.data-dir=" + directory.resolve(id),
-                        "--reactor-raft.jobs.memory=true",
-                        "--reactor-raft.coordination.session-time=" + SESSION,
-                        "--journal=" + journal().file(),
-                        "--cut=" + cut(id),
-                        "--spring.main.web-application-type=none")
+        ProcessBuilder process = new ProcessBuilder(Java.quick()
+                        .running(
+                                CronInstance.class,
+                                "--reactor-raft.id=" + id,
+                                "--reactor-raft.members=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
+                                        .formatted(ports.get(0), ports.get(1), ports.get(2)),
+                                "--reactor-raft.data-dir=" + directory.resolve(id),
+                                "--reactor-raft.jobs.memory=true",
+                                "--reactor-raft.coordination.session-time=" + SESSION,
+                                "--journal=" + journal().file(),
+                                "--cut=" + cut(id),
+                                "--spring.main.web-application-type=none"))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         directory.resolve(id + ".log").toFile()));

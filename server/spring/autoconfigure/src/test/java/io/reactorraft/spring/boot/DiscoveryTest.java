@@ -10,6 +10,7 @@ import io.reactorraft.GroupBegan;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.testkit.FreePorts;
@@ -26,9 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.WebApplicationType;
@@ -265,8 +264,7 @@ class DiscoveryTest {
     }
 
     /** Takes the ten seconds for which a member waits before it gives its group up, so only a campaign of full length has it. */
-    @Tag("campaign")
-    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
+    @FullCampaign
     @Test
     void beansAndJobsGoOnInTheGroupThatFollowsALostMajority() throws Exception {
         InMemoryNetwork network = new InMemoryNetwork(Schedulers.parallel(), 1);

@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.harness.Java;
 import io.reactorraft.rsocket.RSocketTransport;
 import io.reactorraft.rsocket.RSocketTransportConfig;
 import io.reactorraft.rsocket.TlsFiles;
@@ -40,8 +41,7 @@ class EncryptionTest {
     /** One key with a certificate for these names, which is its own authority. */
     static void makeKeys(Path keys, String names) throws IOException, InterruptedException {
         Process keytool = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                .toString(),
+                        Java.tool("keytool"),
                         "-genkeypair",
                         "-keyalg",
                         "EC",

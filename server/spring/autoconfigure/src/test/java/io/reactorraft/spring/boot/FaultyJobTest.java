@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -117,19 +118,15 @@ class FaultyJobTest {
     private void start(String id, String members, JobRecorder recorder) throws IOException {
         running.put(
                 id,
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                RecordedJob.class.getName(),
-                                "--reactor-raft.id=" + id,
-                                "--reactor-raft.members=" + members,
-                                "--reactor-raft.data-dir=" + directory.resolve(id),
-                                "--recorder=" + recorder.url(),
-                                "--cut=" + cut(id),
-                                "--spring.main.web-application-type=none")
+                new ProcessBuilder(Java.quick()
+                                .running(
+                                        RecordedJob.class,
+                                        "--reactor-raft.id=" + id,
+                                        "--reactor-raft.members=" + members,
+                                        "--reactor-raft.data-dir=" + directory.resolve(id),
+                                        "--recorder=" + recorder.url(),
+                                        "--cut=" + cut(id),
+                                        "--spring.main.web-application-type=none"))
                         .redirectErrorStream(true)
                         .redirectOutput(new File(directory.toFile(), id + ".log"))
                         .start());

@@ -8,6 +8,7 @@ import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobStatus;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.testkit.InMemoryNetwork;
 import java.util.ArrayList;
@@ -21,9 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -181,8 +180,7 @@ class JobsWithDiscoveryTest {
     }
 
     /** A member waits for ten seconds before it gives its group up, so only a campaign of full length has this test. */
-    @Tag("campaign")
-    @DisabledIfSystemProperty(named = "campaign.percent", matches = "\\d{1,2}")
+    @FullCampaign
     @Test
     void jobsAndRolesGoOnInTheGroupThatFollowsALostMajority() throws Exception {
         Pod voter = start("");

@@ -8,6 +8,8 @@ import static io.reactorraft.spring.boot.RestartedJobs.SHEDLOCK;
 import static io.reactorraft.spring.boot.RestartedJobs.STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,8 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("campaign")
 class PlannedRestartsTest {
-    private static final int RESTARTS =
-            Integer.getInteger("restarts", Integer.getInteger("campaign.percent", 100) < 100 ? 2 : 30);
+    private static final int RESTARTS = Integer.getInteger("restarts", Campaigns.areFull() ? 30 : 2);
 
     private static final @Nullable Long LONGEST_GAP_MILLIS = Long.getLong("restarts.longest-gap-millis");
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -145,26 +146,21 @@ class PlannedRestartsTest {
     }
 
     private void start(String id, boolean awaitTermination) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Xms96m",
-                        "-Xmx256m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        RestartedJobs.class.getName(),
-                        "--reactor-raft.id=" + id,
-                        "--reactor-raft.members=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
-                                .formatted(ports.get(0), ports.get(1), ports.get(2)),
-                        "--reactor-raft.data-dir=" + directory.resolve(id),
-                        "--recorder=" + recorder.port(),
-                        "--spring.task.scheduling.pool.size=" + JOBS.size(),
-                        "--spring.task.scheduling.shutdown.await-termination=" + awaitTermination,
-                        "--spring.task.scheduling.shutdown.await-termination-period="
-                                + (awaitTermination ? "60s" : "0s"),
-                        "--spring.main.banner-mode=off",
-                        "--spring.main.web-application-type=none")
+        Process process = new ProcessBuilder(Java.quick()
+                        .with("-Xms96m", "-Xmx256m")
+                        .running(
+                                RestartedJobs.class,
+                                "--reactor-raft.id=" + id,
+                                "--reactor-raft.members=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
+                                        .formatted(ports.get(0), ports.get(1), ports.get(2)),
+                                "--reactor-raft.data-dir=" + directory.resolve(id),
+                                "--recorder=" + recorder.port(),
+                                "--spring.task.scheduling.pool.size=" + JOBS.size(),
+                                "--spring.task.scheduling.shutdown.await-termination=" + awaitTermination,
+                                "--spring.task.scheduling.shutdown.await-termination-period="
+                                        + (awaitTermination ? "60s" : "0s"),
+                                "--spring.main.banner-mode=off",
+                                "--spring.main.web-application-type=none"))
                 .redirectErrorStream(true)
                 .redirectOutput(Redirect.appendTo(directory.resolve(id + ".log").toFile()))
                 .start();

@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -87,17 +88,14 @@ class RollingRestartTest {
     }
 
     private Process start(String id, String members) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        RollingJob.class.getName(),
-                        "--reactor-raft.id=" + id,
-                        "--reactor-raft.members=" + members,
-                        "--reactor-raft.data-dir=" + directory.resolve(id),
-                        "--journal=" + directory.resolve("journal"),
-                        "--spring.main.web-application-type=none")
+        return new ProcessBuilder(Java.quick()
+                        .running(
+                                RollingJob.class,
+                                "--reactor-raft.id=" + id,
+                                "--reactor-raft.members=" + members,
+                                "--reactor-raft.data-dir=" + directory.resolve(id),
+                                "--journal=" + directory.resolve("journal"),
+                                "--spring.main.web-application-type=none"))
                 .redirectErrorStream(true)
                 .redirectOutput(new File(directory.toFile(), id + ".log"))
                 .start();

@@ -16,7 +16,7 @@ public final class Soon {
             if (System.nanoTime() > end) {
                 throw new AssertionError("not within " + LIMIT + ": " + what);
             }
-            LockSupport.parkNanos(100_000); // leaves the cores to those threads
+            LockSupport.parkNanos(1_000_000); // leaves the cores to those threads
         }
     }
 }

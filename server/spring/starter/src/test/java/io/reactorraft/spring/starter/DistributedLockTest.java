@@ -8,10 +8,8 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
 import io.reactorraft.spring.boot.RaftLockRegistryAutoConfiguration;
-import java.io.IOException;
+import io.reactorraft.testkit.FreePorts;
 import java.lang.reflect.Method;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
@@ -61,11 +59,8 @@ class DistributedLockTest {
         }
     }
 
-    private static ConfigurableApplicationContext start(Path directory) throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+    private static ConfigurableApplicationContext start(Path directory) {
+        int port = FreePorts.one();
         return new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .run(

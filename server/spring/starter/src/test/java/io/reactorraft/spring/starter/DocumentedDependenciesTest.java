@@ -20,7 +20,7 @@ class DocumentedDependenciesTest {
 
     /** Our own jars, those of Spring Boot's starters, Netty, and what only tests need. */
     private static final Pattern OTHERS = Pattern.compile(
-            "(reactor-raft|spring|snakeyaml|jakarta|logback|log4j|jul-to-slf4j|jackson|micrometer|HdrHistogram|LatencyUtils"
+            "(reactor-raft|raft-test-harness|spring|snakeyaml|jakarta|logback|log4j|jul-to-slf4j|jackson|micrometer|HdrHistogram|LatencyUtils"
                     + "|commons-logging|netty|reactor-netty-http|junit|surefire|opentest4j|apiguardian|assertj|byte-buddy).*");
 
     @Test

@@ -7,8 +7,8 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
+import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,7 +46,7 @@ class StarterTest {
                 .run(
                         "--reactor-raft.jobs.memory=true",
                         "--reactor-raft.id=n1",
-                        "--reactor-raft.members=n1=127.0.0.1:" + freePort(),
+                        "--reactor-raft.members=n1=127.0.0.1:" + FreePorts.one(),
                         "--reactor-raft.data-dir=" + directory.resolve("n1"),
                         "--server.address=127.0.0.1",
                         "--server.port=0",
@@ -61,12 +61,6 @@ class StarterTest {
     @AfterEach
     void stop() {
         application.close();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private HttpRequest.Builder request(String path) {

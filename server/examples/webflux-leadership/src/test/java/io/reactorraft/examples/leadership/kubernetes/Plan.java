@@ -1,5 +1,6 @@
 package io.reactorraft.examples.leadership.kubernetes;
 
+import io.reactorraft.harness.Campaigns;
 import java.time.Duration;
 import java.util.List;
 
@@ -38,8 +39,7 @@ record Plan(
     }
 
     private static int count(String name, int full) {
-        return Integer.getInteger(
-                "kubernetes." + name, Math.max(1, full * Integer.getInteger("campaign.percent", 100) / 100));
+        return Integer.getInteger("kubernetes." + name, Campaigns.share(full, 1));
     }
 
     /** What the application is told beside its manifest. By default it keeps its own {@code settle}. */

@@ -1,5 +1,6 @@
 package io.reactorraft.examples.leadership.kubernetes;
 
+import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -17,13 +18,7 @@ final class Shell {
 
     /** A lean JVM with the class path of this one. */
     static List<String> java() {
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"));
+        return Java.quick().with("-Xmx256m").command("-cp", Java.classPath());
     }
 
     /** Runs a command to its end, and throws if it fails. No word of the command has a blank. */

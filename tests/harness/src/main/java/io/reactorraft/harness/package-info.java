@@ -1,0 +1,5 @@
+/** What the tests of all modules share: the launcher of JVMs, the size of campaigns, and the log files. */
+@NullMarked
+package io.reactorraft.harness;
+
+import org.jspecify.annotations.NullMarked;
