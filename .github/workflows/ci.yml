@@ -4,6 +4,10 @@ on:
   push:
     branches: [main]
   pull_request:
+  # These two run the full campaigns.
+  schedule:
+    - cron: '17 2 * * 6'
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -11,7 +15,7 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 360 || 60 }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -25,4 +29,13 @@ jobs:
             25
             17
           cache: maven
-      - run: JDKS="$JAVA_HOME_25_X64" .ci/run
+      - run: JDKS="$JAVA_HOME_25_X64" .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--full' || '' }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs
+          path: |
+            **/target/*-reports/*.txt
+            /tmp/junit*/**/*.log
+            /tmp/junit*/**/*.out
+            /tmp/junit*/**/*.err
