@@ -15,8 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs that were written for a release go on working: no public type, member or property is gone. */
 class ReleasedProgramsTest {
@@ -32,20 +31,33 @@ class ReleasedProgramsTest {
                             "tests/testkit",
                             "server/micrometer",
                             "server/coordination",
+                            "server/client",
                             AUTO_CONFIGURATION,
                             "server/spring/starter-test")
                     .map(ReleasedProgramsTest::classes)
                     .toList());
 
+    /** Each of the first releases added one of these files, and every later release has them all. */
+    private static final List<String> TYPE_FILES =
+            List.of("types.txt", "spring-types.txt", "coordination-types.txt", "client-types.txt");
+
+    static List<String> commits() throws IOException {
+        return Files.readAllLines(RELEASED.resolve("releases.txt")).stream()
+                .map(line -> line.substring(line.indexOf(' ') + 1))
+                .toList();
+    }
+
+    /** The first release had no starter. */
+    static Stream<String> commitsWithStarter() throws IOException {
+        return commits().stream().skip(1);
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "20b1e42, types.txt",
-        "df2b4c16, types.txt spring-types.txt",
-        "5d91a31c, types.txt spring-types.txt coordination-types.txt"
-    })
-    void everyPublicTypeAndMemberIsThere(String commit, String files) throws IOException {
+    @MethodSource("commits")
+    void everyPublicTypeAndMemberIsThere(String commit) throws IOException {
         List<String> released = new ArrayList<>();
-        for (String file : files.split(" ", -1)) {
+        int files = Math.min(commits().indexOf(commit) + 1, TYPE_FILES.size());
+        for (String file : TYPE_FILES.subList(0, files)) {
             List<String> lines = Files.readAllLines(RELEASED.resolve(commit).resolve(file));
             assertThat(lines).as(file).isNotEmpty();
             released.addAll(lines);
@@ -53,9 +65,8 @@ class ReleasedProgramsTest {
         assertThat(ReleasedTypes.missing(released, PRESENT)).isEmpty();
     }
 
-    /** Commit {@code 20b1e42} had no starter. */
     @ParameterizedTest
-    @ValueSource(strings = {"df2b4c16", "5d91a31c"})
+    @MethodSource("commitsWithStarter")
     void everyPropertyIsThereWithItsType(String commit) throws IOException {
         Path metadata = classes(AUTO_CONFIGURATION).resolve("META-INF/spring-configuration-metadata.json");
         List<String> present = new ArrayList<>();
