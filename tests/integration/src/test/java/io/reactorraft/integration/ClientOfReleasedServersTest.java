@@ -12,60 +12,67 @@ import io.reactorraft.client.KeyValue;
 import io.reactorraft.client.Keys;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.client.Written;
+import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.Job;
+import io.reactorraft.coordination.Schedule;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
 /** The Java client does with released servers what they can, names what needs an upgrade, and gains the rest without a restart. */
 @Tag("campaign")
 @ExtendWith(FirstFailureStands.class)
 class ClientOfReleasedServersTest {
+    private static final Job JOB = Job.of("poll", Schedule.fixedRate(Duration.ofMillis(500), Duration.ZERO));
 
     @TempDir
     Path directory;
 
+    private final List<Firing> firings = new CopyOnWriteArrayList<>();
+
     @ParameterizedTest
-    @EnumSource(names = {"COMMIT_20B1E42", "COMMIT_DF2B4C16"})
-    void keysAndWatchesWork(Released commit) {
-        try (ServersForClients servers = new ServersForClients(directory, 1)) {
-            servers.startAll(commit.server());
-            RaftClient client = client(servers);
-            try {
-                useReleased(client);
-            } finally {
-                client.close().block(SOON);
-            }
-        }
-    }
-
-    @Test
-    void theRestBeginsWithTheLastUpgradedMember() throws Exception {
+    @MethodSource("io.reactorraft.integration.Released#mixed()")
+    void whatTheReleaseOffersWorksAndTheRestBeginsWithTheLastUpgradedMember(Released released) throws Exception {
         try (ServersForClients servers = new ServersForClients(directory, 2)) {
-            servers.startAll(Released.COMMIT_5D91A31C.server());
+            servers.startAll(released.server());
             RaftClient client = client(servers);
             try {
-                useReleased(client);
-                upgrade(servers, client);
+                useKeys(client);
+                client.coordination()
+                        .schedule(JOB, firing -> Mono.fromRunnable(() -> firings.add(firing)))
+                        .subscribe();
+                if (released.hasClient()) {
+                    useTheRest(servers, client);
+                } else {
+                    needsUpgrade(client.keys(Codec.utf8()).range("").then(), "range");
+                    needsUpgrade(lock(client), "locks");
+                }
+                upgrade(servers, client, released);
             } finally {
                 client.close().block(SOON);
             }
         }
     }
 
+    /** Two members have no leader while one restarts. The session outlasts that on a busy machine, too. */
     private static RaftClient client(ServersForClients servers) {
-        return servers.client(servers.members().ids()).requestTimeout(SOON).build();
+        return servers.client(servers.members().ids())
+                .requestTimeout(SOON)
+                .sessionTime(SOON)
+                .build();
     }
 
-    private static void useReleased(RaftClient client) {
+    private static void useKeys(RaftClient client) {
         Keys<String> keys = client.keys(Codec.utf8());
         long revision = requireNonNull(keys.put("a", "1").block(SOON));
         assertThat(keys.get("a").block(SOON)).isEqualTo(new KeyValue<>("a", "1", revision));
@@ -75,13 +82,9 @@ class ClientOfReleasedServersTest {
                 .containsExactly(new Change<>("a", "1", revision), new Change<>("a", null, revision + 1));
         assertThat(client.leadership().filter(now -> now.leaderId() != null).blockFirst(SOON))
                 .isNotNull();
-
-        needsUpgrade(keys.range("").then(), "range");
-        needsUpgrade(lock(client), "locks");
     }
 
-    private static void upgrade(ServersForClients servers, RaftClient client) throws Exception {
-        MemberProcesses members = servers.members();
+    private void upgrade(ServersForClients servers, RaftClient client, Released released) throws Exception {
         Keys<String> keys = client.keys(Codec.utf8());
         long before = requireNonNull(keys.put("a", "released").block(SOON));
         CompletableFuture<List<Change<String>>> watch =
@@ -89,21 +92,14 @@ class ClientOfReleasedServersTest {
 
         restart(servers, "n1");
         keys.put("a", "mixed").block(SOON);
-        assertThat(servers.meter("n1", "raft_kv_writers{")).isZero();
-        RaftClient ofTheUpgraded =
-                servers.client(List.of("n1")).requestTimeout(SOON).build();
-        members.awaitLeading("n1");
-        assertThatThrownBy(() -> lock(ofTheUpgraded).block(SOON)).hasMessageContainingAll("earlier release", "n2");
-        ofTheUpgraded.close().block(SOON);
+        servers.members().awaitLeading("n1");
+        if (released.hasClient()) {
+            useTheRest(servers, client);
+        } else {
+            assertTheRestWaitsForTheLastMember(servers);
+        }
 
         restart(servers, "n2");
-        members.await(
-                "locks",
-                () -> lock(client)
-                        .hasElement()
-                        .onErrorReturn(RaftException.Rejected.class, false)
-                        .blockOptional(SOON)
-                        .orElseThrow());
         keys.put("a", "upgraded").block(SOON);
 
         assertThat(watch.get(SOON.toSeconds(), TimeUnit.SECONDS))
@@ -111,10 +107,46 @@ class ClientOfReleasedServersTest {
                         new Change<>("a", "released", before),
                         new Change<>("a", "mixed", before + 1),
                         new Change<>("a", "upgraded", before + 2));
-        members.await("numbered writes", () -> {
-            keys.put("b", "").block(SOON);
+        useTheRest(servers, client);
+    }
+
+    private void assertTheRestWaitsForTheLastMember(ServersForClients servers) {
+        assertThat(servers.meter("n1", "raft_kv_writers{")).isZero();
+        RaftClient ofTheUpgraded =
+                servers.client(List.of("n1")).requestTimeout(SOON).build();
+        try {
+            assertThatThrownBy(() -> lock(ofTheUpgraded).block(SOON)).hasMessageContainingAll("earlier release", "n2");
+            assertThatThrownBy(() -> ofTheUpgraded
+                            .coordination()
+                            .admin()
+                            .runNow(JOB.id())
+                            .block(SOON))
+                    .hasMessageContainingAll("earlier release", "n2");
+        } finally {
+            ofTheUpgraded.close().block(SOON);
+        }
+        assertThat(firings).isEmpty();
+    }
+
+    /** Uses locks, ranges, jobs and numbered writes, and changes no key. */
+    private void useTheRest(ServersForClients servers, RaftClient client) {
+        MemberProcesses members = servers.members();
+        Keys<String> keys = client.keys(Codec.utf8());
+        int before = firings.size();
+        members.await(
+                "locks",
+                () -> lock(client)
+                        .hasElement()
+                        .onErrorReturn(RaftException.Rejected.class, false)
+                        .blockOptional(SOON)
+                        .orElseThrow());
+        keys.range("").then().block(SOON);
+        members.await("runs of the job", () -> firings.size() >= before + 3);
+        assertThat(firings.stream().map(Firing::scheduledTime)).isSorted().doesNotHaveDuplicates();
+        members.await("numbered writes", new Seldom(() -> {
+            keys.delete("none").block(SOON);
             return servers.meter("n1", "raft_kv_writers{") > 0;
-        });
+        }));
     }
 
     private static void restart(ServersForClients servers, String id) {

@@ -64,21 +64,10 @@ record LockClient(MemberProcesses members, String member, long session) {
 
     /** Asks until the answer is no passing failure, and expects this refusal. */
     void assertRefused(String method, String name, long request, int status, String words) {
-        members.await("refusal with '" + words + "'", () -> {
-            HttpResponse<String> answer;
-            try {
-                answer = members.send(member, method, path(name, request), "");
-            } catch (IOException unreachable) {
-                return false;
-            }
-            if ((answer.statusCode() == 503 || answer.statusCode() == 504)
-                    && !answer.body().contains(words)) {
-                return false;
-            }
-            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
-            assertThat(answer.body()).contains(words);
-            return true;
-        });
+        HttpResponse<String> answer =
+                FinalAnswer.awaitRefusal(members, words, () -> members.send(member, method, path(name, request), ""));
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+        assertThat(answer.body()).contains(words);
     }
 
     private String path(String name, long request) {

@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.proto.SnapshotPart;
+import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.coordination.proto.StoredSession;
 import io.reactorraft.coordination.store.proto.SnapshotHeader;
 import io.reactorraft.proto.PartPiece;
@@ -27,8 +28,9 @@ import java.util.Optional;
  */
 record MemberState(long index, List<SnapshotPart> locks, SnapshotHeader store) {
 
-    /** Has the member take a snapshot, and reads it. */
-    static MemberState of(MemberProcesses members, String id) {
+    /** Has the member take a snapshot with all that was acknowledged so far, and reads it. */
+    static MemberState caughtUp(MemberProcesses members, String id) {
+        members.get(id, "/v1/kv?limit=1"); // a linearizable read lets it catch up
         long index = members.json(id, "POST", "/v1/snapshot", "").path("index").asLong();
         String name = String.format(Locale.ROOT, "%020d-*.snapshot", index);
         try (DirectoryStream<Path> files =
@@ -39,6 +41,10 @@ record MemberState(long index, List<SnapshotPart> locks, SnapshotHeader store) {
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
+    }
+
+    List<StoredJob> jobs() {
+        return locks.stream().flatMap(part -> part.getJobsList().stream()).toList();
     }
 
     Optional<StoredSession> session(long id) {

@@ -1,5 +1,6 @@
 package io.reactorraft.integration;
 
+import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.client.RaftClient;
@@ -7,7 +8,6 @@ import io.reactorraft.coordination.CoordinationAdmin;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.Schedule;
-import io.reactorraft.coordination.proto.SnapshotPart;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,18 +16,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
 /**
  * A client has a job while a cluster of the first release with locks is upgraded. Nothing of the job reaches the log before the last member
- * knows jobs, so a member can go back. Then the job begins by itself.
+ * knows jobs, so a member can go back. Then the job begins by itself. In a sample, {@link ClientOfReleasedServersTest} has such a job.
  */
+@EnabledIf("io.reactorraft.integration.Released#isFullTier")
 @Tag("campaign")
 @ExtendWith(FirstFailureStands.class)
 class MixedJobsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Job JOB = Job.of("poll", Schedule.fixedRate(Duration.ofMillis(500), Duration.ZERO));
 
     @TempDir
@@ -50,14 +51,14 @@ class MixedJobsTest {
 
     @Test
     void aJobBeginsWithTheLastMemberAndLeavesTheWayBackOpenUntilThen() {
-        List<String> released = Released.COMMIT_5D91A31C.server();
+        List<String> released = Released.named("0.3").server();
         servers.startAll(released);
         LockClient holder = LockClient.open(members, "n3");
         holder.take("stock", 1);
         exchange("n1", QuickStart.jar());
         exchange("n2", QuickStart.jar());
 
-        RaftClient client = servers.client(List.of("n2")).build();
+        RaftClient client = servers.client(List.of("n2")).requestTimeout(SOON).build();
         try {
             CoordinationAdmin admin = client.coordination().admin();
             client.coordination()
@@ -72,14 +73,14 @@ class MixedJobsTest {
 
             exchange("n3", QuickStart.jar());
             members.await("runs of the job", () -> firings.size() >= 3);
-            assertThat(admin.remembersJobs().block(PATIENCE)).isTrue();
+            assertThat(admin.remembersJobs().block(SOON)).isTrue();
             assertThat(jobsIn("n1")).isEqualTo(1);
             exchange("n1", QuickStart.jar()); // from the snapshot with the job
             int before = firings.size();
             members.await("more runs of the job", () -> firings.size() >= before + 3);
             assertThat(firings.stream().map(Firing::scheduledTime)).isSorted().doesNotHaveDuplicates();
         } finally {
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 
@@ -90,16 +91,13 @@ class MixedJobsTest {
                         .thenReturn(false)
                         .onErrorResume(error ->
                                 Mono.just(String.valueOf(error.getMessage()).matches("(?s).*earlier release.*n3.*")))
-                        .blockOptional(PATIENCE)
+                        .blockOptional(SOON)
                         .orElseThrow());
         members.ids().forEach(id -> assertThat(jobsIn(id)).as("jobs on %s", id).isZero());
     }
 
     private int jobsIn(String id) {
-        members.get(id, "/v1/kv?limit=1"); // a linearizable read lets it catch up
-        return MemberState.of(members, id).locks().stream()
-                .mapToInt(SnapshotPart::getJobsCount)
-                .sum();
+        return MemberState.caughtUp(members, id).jobs().size();
     }
 
     private void exchange(String id, List<String> server) {

@@ -10,20 +10,24 @@ import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A cluster of the first release with locks is upgraded member by member, and one member goes back meanwhile. Locks and waiters stay.
- * Version 1 of the coordination's rules holds until the last member is upgraded, and the states of the members never differ.
+ * A cluster of a release with locks is upgraded member by member, and one member goes back meanwhile. Locks and waiters stay. The release's
+ * version of the coordination's rules holds until the last member is upgraded, and the states of the members never differ.
  */
 @Tag("campaign")
 @ExtendWith(FirstFailureStands.class)
@@ -31,13 +35,11 @@ class MixedLocksTest {
     private static final String TOKEN = "a-token-that-may-do-everything";
     private static final String KEPT = "kept";
 
-    /** Ranges of request numbers that the session of a client may have. */
-    private static final int MAX_RANGES = 1_000;
-
-    private static final int BEYOND_THE_GAPS = 10 * MAX_RANGES;
-
     /** So many of the long names take more than the 16 MiB that version 2 allows. */
     private static final int LONG_NAMES = 11_100;
+
+    /** A round of hashes is left out if leadership changes at the wrong moment. */
+    private static final Duration SEVERAL_ROUNDS = Duration.ofMinutes(5);
 
     @TempDir
     Path directory;
@@ -60,9 +62,48 @@ class MixedLocksTest {
         members.close();
     }
 
+    static Stream<Released> withSecondRules() {
+        return Released.mixed(Released::hasClient);
+    }
+
+    @ParameterizedTest
+    @MethodSource("withSecondRules")
+    void locksAndRulesStay(Released release) {
+        List<String> released = release.server();
+        members.ids().forEach(id -> start(id, released));
+        members.ids().forEach(members::awaitReady);
+        LockRules.awaitVersion(members, 2);
+        LockClient holder = lastingSession();
+        LockClient waiter = lastingSession();
+        long fence = holder.take(KEPT, 1);
+        waiter.queue(KEPT, 1);
+        JsonNode kept = members.get("n1", "/v1/locks/" + KEPT);
+
+        exchange("n1", QuickStart.jar(), kept);
+        long whileMixed = appliedIndex();
+        assertSecondRules("n1");
+        assertSecondRules("n2");
+        members.awaitLeading("n3"); // a released member leads the upgraded one, too
+        assertSecondRules("n1");
+        members.awaitLeading("n1");
+        awaitNotedSilence();
+        assertAllReportOneHash(whileMixed);
+        exchange("n1", released, kept);
+        assertSecondRules("n2");
+        if (Released.isFullTier()) {
+            members.ids().forEach(id -> exchange(id, QuickStart.jar(), kept));
+        }
+
+        holder.release(KEPT, 1);
+        assertThat(waiter.take(KEPT, 1)).isGreaterThan(fence);
+        sameState();
+    }
+
+    /** Only 0.3 knows version 1 alone. In a sample, {@link ReleasedRulesTest} has the change of the rules. */
     @Test
+    @EnabledIf("io.reactorraft.integration.Released#isFullTier")
     void locksStayAndTheRulesChangeWithTheLastMember() {
-        List<String> released = Released.COMMIT_5D91A31C.server();
+        List<String> released = Released.named("0.3").server();
         members.ids().forEach(id -> start(id, released));
         members.ids().forEach(members::awaitReady);
         LockClient holder = lastingSession();
@@ -82,18 +123,18 @@ class MixedLocksTest {
         exchange("n1", QuickStart.jar(), kept);
 
         long beforeTheLimits = appliedIndex();
-        LockClient withGaps = takeBeyondTheLimitOfGaps();
+        LockClient withGaps = lastingSession();
+        LockRules.takeBeyondTheLimitOfGaps(withGaps);
         LockClient withLongNames = takeBeyondTheQuota();
         assertAllReportOneHash(beforeTheLimits);
         sameState();
-        assertThat(version()).isEqualTo(1);
+        assertThat(LockRules.version(members)).isEqualTo(1);
 
         exchange("n3", QuickStart.jar(), kept);
-        members.await("version 2 of the rules", () -> version() == 2);
+        LockRules.awaitVersion(members, 2);
         withLongNames.assertRefused("PUT", "one-more", LONG_NAMES + 1, 503, "use shorter names");
         withLongNames.end();
-        withGaps.assertRefused("PUT", "further", 2 * BEYOND_THE_GAPS, 409, "gaps");
-        withGaps.release("beyond", BEYOND_THE_GAPS);
+        LockRules.releaseBeyondTheLimitOfGaps(withGaps);
         assertSecondRules("n1");
         awaitNotedSilence();
 
@@ -104,12 +145,7 @@ class MixedLocksTest {
 
     private void assertFirstRules(String id) {
         LockClient client = LockClient.open(members, id);
-        client.take("a", 1);
-        client.take("same-number", 1);
-        client.release("misspelt", 1);
-        client.release("a", 2);
-        client.assertRefused("PUT", "free", 2, 409, "problem:locked");
-        assertThat(members.get(id, "/v1/locks/a").path("session").asLong()).isEqualTo(client.session());
+        LockRules.assertFirst(client);
         assertThat(sameState().session(client.session()).orElseThrow().getCaller())
                 .isZero();
         client.end();
@@ -117,11 +153,7 @@ class MixedLocksTest {
 
     private void assertSecondRules(String id) {
         LockClient client = LockClient.open(members, id);
-        client.take("a", 1);
-        client.assertRefused("PUT", "same-number", 1, 409, "problem:refused");
-        client.assertRefused("DELETE", "misspelt", 1, 409, "problem:refused");
-        client.release("a", 1);
-        client.assertRefused("PUT", "free", 1, 409, "problem:request-over");
+        LockRules.assertSecond(client);
         assertThat(sameState().session(client.session()).orElseThrow().getCaller())
                 .isNotZero();
         client.end();
@@ -130,53 +162,40 @@ class MixedLocksTest {
     /** An upgraded member leads, and proposes to note the silence after half of the session's time. */
     private void assertSilenceIsNotNoted() {
         long silent = LockClient.open(members, "n1", "6s").session();
-        members.await("end of a silent session", () -> {
+        members.await("end of a silent session", new Seldom(() -> {
             Optional<StoredSession> stored = sameState().session(silent);
             stored.ifPresent(session -> assertThat(session.getSilentMillis()).isZero());
             return stored.isEmpty();
-        });
+        }));
     }
 
     /** On a slow machine a session may end between two looks. Then another session is tried. */
     private void awaitNotedSilence() {
         long[] silent = {0};
-        members.await("note of a session's silence", () -> {
+        members.await("note of a session's silence", new Seldom(() -> {
             Optional<StoredSession> stored = sameState().session(silent[0]);
             if (stored.isEmpty()) {
                 silent[0] = LockClient.open(members, "n1", "6s").session();
             }
             return stored.filter(session -> session.getSilentMillis() > 0).isPresent();
-        });
-    }
-
-    /** Version 1 grants the lock, and refuses its release. */
-    private LockClient takeBeyondTheLimitOfGaps() {
-        LockClient client = lastingSession();
-        ServerCluster.eachOf(numbers(MAX_RANGES), number -> client.release("gap", 2 * Long.parseLong(number)));
-        client.take("beyond", BEYOND_THE_GAPS);
-        client.assertRefused("DELETE", "beyond", BEYOND_THE_GAPS, 503, "ranges are closed");
-        return client;
+        }));
     }
 
     private LockClient takeBeyondTheQuota() {
         LockClient client = lastingSession();
         ServerCluster.eachOf(
-                numbers(LONG_NAMES), number -> client.take("€".repeat(507) + number, Long.parseLong(number)));
+                LockRules.numbers(LONG_NAMES), number -> client.take("€".repeat(507) + number, Long.parseLong(number)));
         return client;
-    }
-
-    private static List<String> numbers(int count) {
-        return IntStream.rangeClosed(1, count).mapToObj(Integer::toString).toList();
     }
 
     /** Once a minute the leader asks for the hashes, and each member computes its own with the code of its release. */
     private void assertAllReportOneHash(long afterIndex) {
         long[] seen = {afterIndex};
-        members.await("hashes of all members", () -> {
+        members.await("hashes of all members", SEVERAL_ROUNDS, new Seldom(() -> {
             if (appliedIndex() == seen[0]) {
                 return false;
             }
-            MemberState state = MemberState.of(members, "n1");
+            MemberState state = MemberState.caughtUp(members, "n1");
             seen[0] = state.index();
             HashReports reports = state.store().getHashReports();
             assertThat(reports.getReportsList().stream()
@@ -186,7 +205,7 @@ class MixedLocksTest {
                     .hasSizeLessThan(2);
             return reports.getIndex() > afterIndex
                     && reports.getReportsCount() == members.ids().size();
-        });
+        }));
     }
 
     /** The state that all members have at one index. */
@@ -194,8 +213,7 @@ class MixedLocksTest {
         List<MemberState> states = new ArrayList<>();
         members.await("snapshots at one index", () -> {
             states.clear();
-            members.ids().forEach(id -> members.get(id, "/v1/kv?limit=1")); // a linearizable read lets it catch up
-            members.ids().forEach(id -> states.add(MemberState.of(members, id)));
+            members.ids().forEach(id -> states.add(MemberState.caughtUp(members, id)));
             return states.stream().map(MemberState::index).distinct().count() == 1;
         });
         MemberState first = states.get(0);
@@ -234,13 +252,5 @@ class MixedLocksTest {
 
     private long appliedIndex() {
         return members.get("n1", "/v1/status").path("appliedIndex").asLong();
-    }
-
-    private int version() {
-        return members.get("n1", "/v1/status")
-                .path("parts")
-                .path(0)
-                .path("version")
-                .asInt();
     }
 }

@@ -2,18 +2,21 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.testkit.FreePorts;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Servers of a released commit and of this build form one cluster. It needs the released servers, which {@code
- * tests/released/build} makes; {@code .ci/run} fails where this test was skipped.
+ * Servers of a release and of this build form one cluster under load. A cluster without locks gains them with the last restart of its
+ * upgrade, and says until then who holds them up.
  */
 @Tag("campaign")
 @ExtendWith(FirstFailureStands.class)
@@ -25,7 +28,7 @@ class MixedMembersTest {
     Path directory;
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.reactorraft.integration.Released#mixed()")
     void aClusterIsUpgradedMemberByMemberAndOneGoesBackMeanwhile(Released released) throws InterruptedException {
         List<String> present = QuickStart.jar();
         List<Integer> ports = FreePorts.find(6);
@@ -35,20 +38,30 @@ class MixedMembersTest {
             load.awaitMore(SOME);
             exchange(members, load, "n1", present);
             exchange(members, load, "n2", present);
+            if (!released.hasLocks()) {
+                assertLocksWaitForTheLastMember(members);
+            }
             // The way back leads over a snapshot and a log that the present build wrote.
             members.json("n1", "POST", "/v1/snapshot", "");
             load.awaitMore(SOME);
             exchange(members, load, "n1", released.server());
             exchange(members, load, "n1", present);
             exchange(members, load, "n3", present);
+            assertLocksWork(members);
+            load.awaitMore(SOME);
             int written = load.stop();
             members.ids().forEach(load::assertAllOn);
             assertThat(written).isGreaterThan(SOME);
         }
     }
 
+    /** Members of the releases before locks do not say whether they have a state machine, so they are the hard case. */
+    static Stream<Released> forTheFirstWrite() {
+        return Released.mixed(released -> Released.isFullTier() || !released.hasLocks());
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("forTheFirstWrite")
     void theFirstWriteOfAllMayComeWhileAnUpgradedMemberLeadsReleasedOnes(Released released)
             throws InterruptedException {
         List<Integer> ports = FreePorts.find(6);
@@ -66,6 +79,24 @@ class MixedMembersTest {
                 members.ids().forEach(load::assertAllOn);
             }
         }
+    }
+
+    private static void assertLocksWaitForTheLastMember(MemberProcesses members) {
+        HttpResponse<String> early =
+                FinalAnswer.awaitRefusal(members, "reached: n3", () -> members.send("n1", "POST", "/v1/sessions", ""));
+        assertThat(early.statusCode()).as(early.body()).isEqualTo(503);
+        assertThat(early.body()).contains("n3", "\"applied\":\"no\"");
+        LockRules.awaitHeldUpBy(members, "n3");
+        assertThat(LockRules.version(members)).isZero();
+    }
+
+    private static void assertLocksWork(MemberProcesses members) {
+        long session = LockClient.open(members, "n3").session();
+        assertThat(new LockClient(members, "n2", session).take("stock", 1)).isGreaterThan(session);
+        members.await("status with locks that nobody holds up", () -> {
+            JsonNode part = LockRules.part(members);
+            return part.path("version").asInt() > 0 && part.path("heldUpBy").isEmpty();
+        });
     }
 
     private static WritesOnce start(MemberProcesses members, List<String> server) {

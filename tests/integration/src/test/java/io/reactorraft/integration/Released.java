@@ -1,47 +1,88 @@
 package io.reactorraft.integration;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.harness.Java;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** A released commit: what {@code tests/released} holds of it, and the server that it builds. */
-enum Released {
-    COMMIT_20B1E42("20b1e42"),
-    COMMIT_DF2B4C16("df2b4c16"),
-    COMMIT_5D91A31C("5d91a31c");
+/**
+ * A line of {@code tests/released/releases.txt}: what was recorded of the release, and what its servers can do.
+ *
+ * @param name as the docs have it, for instance 0.4
+ */
+record Released(String name, String commit) {
+    static final Path FOLDER = Path.of("../released");
 
-    private static final Path FOLDER = Path.of("../released");
-
-    private final String commit;
-
-    Released(String commit) {
-        this.commit = commit;
+    /** Every release, the oldest first. Tests of recorded files use them all, in every tier. */
+    static List<Released> all() {
+        try {
+            return Files.readAllLines(FOLDER.resolve("releases.txt")).stream()
+                    .map(line -> line.split(" ", 2))
+                    .map(words -> new Released(words[0], words[1]))
+                    .toList();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
-    Path file(String name) {
-        return FOLDER.resolve(commit).resolve(name);
+    static Released named(String name) {
+        return all().stream().filter(each -> each.name.equals(name)).findFirst().orElseThrow();
     }
 
+    static boolean isFullTier() {
+        return Integer.getInteger("campaign.percent", 100) >= 100;
+    }
+
+    /** The releases whose builds run in this tier: the oldest and the latest in a sample, and else all. */
+    static List<Released> mixed() {
+        List<Released> all = all();
+        return isFullTier() ? all : List.of(all.get(0), all.get(all.size() - 1));
+    }
+
+    static Stream<Released> mixed(Predicate<Released> fits) {
+        return mixed().stream().filter(fits);
+    }
+
+    /** Parts and locks came with one release. */
     boolean hasLocks() {
-        return compareTo(COMMIT_5D91A31C) >= 0;
+        return isAtLeast("0.3");
     }
 
-    /** The command that runs its server. The test is skipped if nobody has built that. */
+    /** Jobs, numbered writes and version 2 of the coordination's rules came with the Java client. */
+    boolean hasClient() {
+        return isAtLeast("0.4");
+    }
+
+    boolean hasDiscovery() {
+        return isAtLeast("0.4");
+    }
+
+    private boolean isAtLeast(String other) {
+        return all().indexOf(this) >= all().indexOf(named(other));
+    }
+
+    Path file(String file) {
+        return FOLDER.resolve(commit).resolve(file);
+    }
+
+    /** The jar of its server. If nobody has built the jar, the test fails in CI, and is skipped elsewhere. */
+    Path jar() {
+        assertThat(mixed()).as("the releases whose builds this tier has").contains(this);
+        return ReleasedBuild.jar(FOLDER.resolve("target").resolve(commit), System.getenv());
+    }
+
+    /** The command that runs its server. Needs the {@link #jar}. */
     List<String> server() {
-        Path jar = FOLDER.resolve("target/" + commit + "/server/raft-server/target/raft-server.jar");
-        assumeTrue(Files.exists(jar), () -> "skipped: run tests/released/build " + commit + " first");
-        List<String> command = new ArrayList<>(List.of(Java.program()));
-        command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        command.addAll(List.of("-jar", jar.toAbsolutePath().toString()));
-        return command;
+        return ReleasedBuild.server(jar());
     }
 
     @Override
     public String toString() {
-        return commit;
+        return name + " (" + commit + ")";
     }
 }

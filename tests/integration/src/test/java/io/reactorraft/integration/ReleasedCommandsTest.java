@@ -2,25 +2,20 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.server.cli.CommandLineInterface;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Scripts that were written for a release go on working: no command and no flag is gone. */
 class ReleasedCommandsTest {
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.reactorraft.integration.Released#all")
     void everyCommandTakesItsFlags(Released released) throws IOException {
         List<String> gone = new ArrayList<>();
         for (String line : Files.readAllLines(released.file("commands.txt"))) {
@@ -49,11 +44,6 @@ class ReleasedCommandsTest {
     private static String help(List<String> command) {
         List<String> arguments = new ArrayList<>(command);
         arguments.add("--help");
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        PrintStream said = new PrintStream(out, true, StandardCharsets.UTF_8);
-        int code = CommandLineInterface.run(arguments.toArray(String[]::new), Map.of(), said, said);
-        String text = out.toString(StandardCharsets.UTF_8);
-        assertThat(code).as(text).isZero();
-        return text;
+        return InThisJvm.run(arguments);
     }
 }

@@ -1,24 +1,36 @@
 package io.reactorraft.integration;
 
+import static io.reactorraft.integration.ServerCluster.SOON;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.reactorraft.client.RaftClient;
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.Firing;
+import io.reactorraft.coordination.Job;
+import io.reactorraft.coordination.JobStatus;
+import io.reactorraft.coordination.Schedule;
+import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
 
 /**
  * Three directories that a cluster of a released commit left behind open in the present server and hold all that they held;
@@ -34,13 +48,14 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("campaign")
 @ParameterizedClass
-@EnumSource(Released.class)
+@MethodSource("io.reactorraft.integration.Released#all")
 class ReleasedDataTest {
 
-    /** The directories name their members' addresses, so only one run at a time on a machine can use them. */
-    private static final List<Integer> PEER_PORTS = List.of(19_701, 19_702, 19_703);
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .registerModule(new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance));
 
-    private static final List<Integer> HTTP_PORTS = List.of(19_711, 19_712, 19_713);
+    /** As {@code tests/released/RecordClients.java} has it: the first firing is due at once, and the second never. */
+    private static final Schedule ONCE = Schedule.fixedRate(Duration.ofDays(36_500), Duration.ZERO);
 
     private static final List<String> ROUTES = List.of(
             "GET /livez",
@@ -64,6 +79,9 @@ class ReleasedDataTest {
             "PUT /v1/settings",
             "POST /v1/snapshot",
             "GET /v1/backup",
+            "GET /v1/sessions",
+            "GET /v1/locks",
+            "GET /v1/leaderships",
             "POST /v1/sessions",
             "PUT /v1/sessions/1",
             "DELETE /v1/sessions/1",
@@ -78,7 +96,7 @@ class ReleasedDataTest {
     static Path all;
 
     private static Path directory;
-    private static FileChannel lockFile;
+    private static RecordedCluster cluster;
     private static MemberProcesses members;
 
     private final Released released;
@@ -89,25 +107,17 @@ class ReleasedDataTest {
 
     @BeforeParameterizedClassInvocation
     static void openTheDirectories(Released released) throws IOException {
-        directory = Files.createDirectory(all.resolve(released.toString()));
-        lockFile = FileChannel.open(
-                Path.of(System.getProperty("java.io.tmpdir"), "reactor-raft-released-data.lock"),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE);
-        FileLock held = lockFile.lock();
-        assertThat(held.isValid()).isTrue();
-        ZippedFolder.extract(released.file("data.zip"), directory);
-        members = new MemberProcesses(directory, "released", PEER_PORTS, HTTP_PORTS);
-        members.ids().forEach(id -> members.start(id, QuickStart.jar()));
-        members.ids().forEach(members::awaitReady);
+        directory = Files.createDirectory(all.resolve(released.commit()));
+        cluster = new RecordedCluster(released, directory);
+        members = cluster.members();
+        cluster.start(members.ids());
     }
 
     @AfterParameterizedClassInvocation
     static void end() throws IOException {
-        if (members != null) {
-            members.close();
+        if (cluster != null) {
+            cluster.close();
         }
-        lockFile.close();
     }
 
     @Test
@@ -146,6 +156,82 @@ class ReleasedDataTest {
                 .isGreaterThan(then.at("/locks~1second/fence").asLong());
     }
 
+    /** The early jobs are in the snapshots of two members, and the late jobs only in the logs. */
+    @Test
+    void everyMemberRemembersEveryJobAndNoFiringRunsAgain() throws IOException {
+        if (!released.hasClient()) {
+            assertThat(released.file("jobs.json")).doesNotExist();
+            return;
+        }
+        JsonNode then = MemberProcesses.read(released.file("jobs.json"));
+        assertThat(then.path("items").size()).isEqualTo(10);
+        List<StoredJob> replayed = MemberState.caughtUp(members, "n3").jobs();
+        assertThat(replayed).hasSize(10);
+        for (String id : List.of("n1", "n2")) {
+            assertThat(MemberState.caughtUp(members, id).jobs()).as("on %s", id).isEqualTo(replayed);
+        }
+        RaftClient client = cluster.client("n1");
+        try {
+            String now =
+                    JSON.writeValueAsString(client.coordination().admin().jobs().block(SOON));
+            assertThat(lost(then, JSON.readTree(now), true)).isEmpty();
+            assertOnlyTheRequestedRunFollows(client.coordination(), "early-requested");
+            assertOnlyTheRequestedRunFollows(client.coordination(), "late-requested");
+        } finally {
+            client.close().block(SOON);
+        }
+    }
+
+    /** The release has run the job's only firing. An operator asked for a further run when the job had no owner. */
+    private static void assertOnlyTheRequestedRunFollows(Coordination coordination, String id) {
+        JobStatus before = job(coordination, id);
+        List<Firing> firings = new CopyOnWriteArrayList<>();
+        Disposable running = coordination
+                .schedule(Job.of(id, ONCE), firing -> Mono.fromRunnable(() -> firings.add(firing)))
+                .subscribe();
+        members.await(
+                "second run of " + id, () -> job(coordination, id).counts().succeeded() >= 2);
+        assertThat(firings).extracting(Firing::manual).containsExactly(true);
+        assertThat(firings.get(0).fencingToken())
+                .isGreaterThan(requireNonNull(before.lastRun()).fencingToken());
+        assertThat(job(coordination, id).nextFiring()).isEqualTo(before.nextFiring());
+        running.dispose();
+    }
+
+    private static JobStatus job(Coordination coordination, String id) {
+        return requireNonNull(coordination.admin().jobs().block(SOON)).items().stream()
+                .filter(job -> job.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** A repeat gets the first answer. It is refused if its number was settled, or if its writer was closed. */
+    @Test
+    void aNumberedWriteIsNotAppliedAgain() throws IOException {
+        if (!released.hasClient()) {
+            assertThat(released.file("numbered.jsonl")).doesNotExist();
+            return;
+        }
+        List<String> lines = Files.readAllLines(released.file("numbered.jsonl"));
+        assertThat(lines).hasSize(10);
+        for (String line : lines) {
+            JsonNode write = JSON.readTree(line);
+            for (String id : members.ids()) {
+                String answer = cluster.ask(id, write.path("route").asText(), write.path("request"));
+                if (write.has("refusal")) {
+                    assertThat(answer)
+                            .as("%s on %s", line, id)
+                            .contains(write.path("refusal").asText());
+                } else {
+                    assertThat(lost(write.path("answer"), JSON.readTree(answer), true))
+                            .as("%s on %s: %s", line, id, answer)
+                            .isEmpty();
+                }
+            }
+        }
+        everyMemberHoldsEveryKeyWithItsRevision();
+    }
+
     @Test
     void membersAndSettingsAreTheSame() {
         for (String document : List.of("members", "settings")) {
@@ -164,7 +250,7 @@ class ReleasedDataTest {
             String[] words = line.split(" ", 2);
             String number = words[0].substring(words[0].length() - 1);
             HttpResponse<String> answer =
-                    members.send("n1", "PUT", "/v1/kv/once/" + number, "once " + number, "Idempotency-Key", words[0]);
+                    finalAnswer("PUT", "/v1/kv/once/" + number, "once " + number, "Idempotency-Key", words[0]);
             assertThat(answer.statusCode() == 409 ? words[1] : answer.body())
                     .as(answer.body())
                     .isEqualTo(words[1]);
@@ -201,15 +287,15 @@ class ReleasedDataTest {
     void everyMetricIsThereWithItsLabels() throws IOException {
         Set<String> then = new TreeSet<>(Files.readAllLines(released.file("metrics.txt")));
         assertThat(then.size()).isGreaterThan(80);
-        // Some metrics begin with the first read or proposal. This proposal changes nothing.
-        members.get("n1", "/v1/kv?prefix=none");
-        members.send("n1", "DELETE", "/v1/kv/none", "");
         Set<String> gone = new TreeSet<>(then);
         try {
-            members.await("metrics of the release", () -> {
+            members.await("metrics of the release", new Seldom(() -> {
+                // Some metrics begin with the first read or proposal. This proposal changes nothing.
+                members.get("n1", "/v1/kv?prefix=none");
+                finalAnswer("DELETE", "/v1/kv/none", "");
                 members.ids().forEach(id -> gone.removeAll(metrics(id)));
                 return gone.isEmpty();
-            });
+            }));
         } catch (TooSlow never) {
             assertThat(gone).isEmpty();
         }
@@ -221,21 +307,21 @@ class ReleasedDataTest {
         Path folder = directory.resolve("restored");
         try (MemberProcesses restored =
                 new MemberProcesses(folder, "restored", ports.subList(0, 1), ports.subList(1, 2))) {
-            List<String> command = new ArrayList<>(QuickStart.jar());
-            command.addAll(
+            List<String> command = new ArrayList<>(
                     List.of("restore", "--from", released.file("store.backup").toString()));
             command.addAll(List.of("--data-dir", folder.resolve("n1").toString(), "--id", "n1"));
             command.addAll(List.of("--cluster-id", "restored", "--initial-cluster", restored.initialCluster()));
-            try (ServerProcess restore = ServerProcess.run(folder.resolve("logs"), "restore", command)) {
-                assertThat(restore.awaitExit(ServerCluster.SOON))
-                        .as(restore.everything())
-                        .isZero();
-            }
+            InThisJvm.run(command);
             restored.start("n1", QuickStart.jar());
             restored.awaitReady("n1");
             assertThat(values(restored.get("n1", "/v1/kv?limit=1000")))
                     .isEqualTo(values(MemberProcesses.read(released.file("kv.json"))));
         }
+    }
+
+    /** Asks n1, and again if an election comes in between. */
+    private static HttpResponse<String> finalAnswer(String method, String path, String body, String... headers) {
+        return FinalAnswer.await(members, () -> members.send("n1", method, path, body, headers));
     }
 
     private static List<String> values(JsonNode range) {

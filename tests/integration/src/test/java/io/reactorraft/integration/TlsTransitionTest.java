@@ -1,6 +1,5 @@
 package io.reactorraft.integration;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.testkit.FreePorts;
@@ -39,7 +38,7 @@ class TlsTransitionTest {
 
     @Test
     void noWriteIsLostAndStrangersStayOutAfterwards() throws Exception {
-        List<String> released = Released.COMMIT_20B1E42.server();
+        List<String> released = Released.named("0.1").server();
         List<Integer> ports = FreePorts.find(6);
         try (MemberProcesses members =
                 new MemberProcesses(directory, "tls", ports.subList(0, 3), ports.subList(3, 6))) {
@@ -79,14 +78,9 @@ class TlsTransitionTest {
 
     private Path certificates(MemberProcesses members) {
         Path folder = directory.resolve("certs");
-        List<String> command = new ArrayList<>(QuickStart.jar());
-        command.addAll(List.of("certs", "--cluster-id", "tls", "--out", folder.toString()));
+        List<String> command = new ArrayList<>(List.of("certs", "--cluster-id", "tls", "--out", folder.toString()));
         command.addAll(List.of(members.initialCluster().split(",")));
-        try (ServerProcess process = ServerProcess.run(directory.resolve("logs"), "certs", command)) {
-            assertThat(process.awaitExit(ServerCluster.SOON))
-                    .as(process.everything())
-                    .isZero();
-        }
+        InThisJvm.run(command);
         return folder;
     }
 

@@ -1,7 +1,8 @@
 package io.reactorraft.integration;
 
+import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
@@ -14,17 +15,18 @@ import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.testkit.FreePorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -32,7 +34,6 @@ import reactor.core.publisher.Mono;
 @Tag("campaign")
 @ExtendWith(FirstFailureStands.class)
 class UpgradeToPartsTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
     private static final int WRITES = 20;
 
     @TempDir
@@ -47,37 +48,37 @@ class UpgradeToPartsTest {
         }
     }
 
+    static Stream<Released> withoutParts() {
+        return Released.mixed(released -> !released.hasLocks());
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"COMMIT_20B1E42", "COMMIT_DF2B4C16"})
+    @MethodSource("withoutParts")
     void thePartBeginsByItselfAfterTheLastRestart(Released commit) {
         List<String> released = commit.server();
-        try (MemberProcesses members = new MemberProcesses(directory, "parts", FreePorts.find(3), FreePorts.find(3))) {
+        List<Integer> ports = FreePorts.find(6);
+        try (MemberProcesses members =
+                new MemberProcesses(directory, "parts", ports.subList(0, 3), ports.subList(3, 6))) {
             members.ids().forEach(id -> members.start(id, released));
             members.ids().forEach(members::awaitReady);
             for (int i = 0; i < WRITES; i++) {
-                members.json("n" + (1 + i % 3), "PUT", "/v1/kv/key" + i, "value");
+                String once = UUID.randomUUID().toString();
+                members.json("n" + (1 + i % 3), "PUT", "/v1/kv/key" + i, "value", "Idempotency-Key", once);
             }
             members.json("n3", "POST", "/v1/snapshot", "");
             for (String id : members.ids()) {
                 members.stop(id);
                 start(id, members.initialCluster());
                 if (!id.equals("n3")) {
-                    RaftPart<Names, String, String> names = member(id).names();
-                    assertThatThrownBy(() -> names.propose("early").block(SOON))
-                            .isInstanceOf(RaftException.Overloaded.class)
-                            .hasMessageContaining("does not have the part 'names'")
-                            .hasMessageContaining(id.equals("n1") ? "n2, n3" : "reached: n3");
+                    awaitRefusal(members, member(id), id.equals("n1") ? "n2, n3" : "n3");
                 }
             }
-            present.values()
-                    .forEach(member -> member.names()
-                            .propose("x")
-                            .retryWhen(Trio.patiently())
-                            .block(SOON));
+            present.values().forEach(UpgradeToPartsTest::proposeOnce);
             present.forEach((id, member) -> {
                 assertHoldsAll(id, member);
                 assertThat(member.node()
                                 .read(() -> member.store().view().revision())
+                                .retryWhen(Trio.patiently())
                                 .block(SOON))
                         .as("changes that %s holds", id)
                         .isEqualTo((long) WRITES);
@@ -101,6 +102,28 @@ class UpgradeToPartsTest {
                     .flatMap(member -> member.node().stop())
                     .blockLast(SOON);
         }
+    }
+
+    /** During an election the refusal has another reason. A member that has just started also names those that it has yet to reach. */
+    private static void awaitRefusal(MemberProcesses members, Member member, String lacking) {
+        members.await("refusal that names " + lacking, () -> {
+            Throwable refusal =
+                    catchThrowable(() -> member.names().propose("early").block(SOON));
+            assertThat(refusal).isInstanceOf(RaftException.class);
+            String reason = String.valueOf(refusal.getMessage());
+            return refusal instanceof RaftException.Overloaded
+                    && reason.contains("does not have the part 'names'")
+                    && reason.contains("reached: " + lacking);
+        });
+    }
+
+    /** Without a session, a retry after an unknown outcome may apply the command twice. */
+    private static void proposeOnce(Member member) {
+        member.names()
+                .session()
+                .retryWhen(Trio.patiently())
+                .flatMap(session -> session.propose("x").retryWhen(Trio.patiently()))
+                .block(SOON);
     }
 
     private static void assertHoldsAll(String id, Member member) {

@@ -1,0 +1,74 @@
+package io.reactorraft.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** How the versions of the coordination's rules differ for a client of HTTP. Each check needs a new session. */
+final class LockRules {
+    /** Ranges of request numbers that the session of a client may have. */
+    private static final int MAX_RANGES = 1_000;
+
+    private static final int BEYOND_THE_GAPS = 10 * MAX_RANGES;
+
+    private LockRules() {}
+
+    /** What n1 shows of the coordination in its status. */
+    static JsonNode part(MemberProcesses members) {
+        return members.get("n1", "/v1/status").path("parts").path(0);
+    }
+
+    static int version(MemberProcesses members) {
+        return part(members).path("version").asInt();
+    }
+
+    static void awaitVersion(MemberProcesses members, int version) {
+        members.await("version " + version + " of the rules", () -> version(members) == version);
+    }
+
+    static void awaitHeldUpBy(MemberProcesses members, String id) {
+        members.await(
+                id + " named as missing",
+                () -> part(members).path("heldUpBy").toString().equals("[\"" + id + "\"]"));
+    }
+
+    static void assertFirst(LockClient client) {
+        client.take("a", 1);
+        client.take("same-number", 1);
+        client.release("misspelt", 1);
+        client.release("a", 2);
+        client.assertRefused("PUT", "free", 2, 409, "problem:locked");
+        assertThat(client.members()
+                        .get(client.member(), "/v1/locks/a")
+                        .path("session")
+                        .asLong())
+                .isEqualTo(client.session());
+    }
+
+    static void assertSecond(LockClient client) {
+        client.take("a", 1);
+        client.assertRefused("PUT", "same-number", 1, 409, "problem:refused");
+        client.assertRefused("DELETE", "misspelt", 1, 409, "problem:refused");
+        client.release("a", 1);
+        client.assertRefused("PUT", "free", 1, 409, "problem:request-over");
+    }
+
+    /** Version 1 grants the lock, and refuses its release. */
+    static void takeBeyondTheLimitOfGaps(LockClient client) {
+        ServerCluster.eachOf(numbers(MAX_RANGES), number -> client.release("gap", 2 * Long.parseLong(number)));
+        client.take("beyond", BEYOND_THE_GAPS);
+        client.assertRefused("DELETE", "beyond", BEYOND_THE_GAPS, 503, "ranges are closed");
+    }
+
+    /** Version 2 refuses the same session a further lock, and accepts the release. */
+    static void releaseBeyondTheLimitOfGaps(LockClient client) {
+        client.assertRefused("PUT", "further", 2 * BEYOND_THE_GAPS, 409, "gaps");
+        client.release("beyond", BEYOND_THE_GAPS);
+    }
+
+    static List<String> numbers(int count) {
+        return IntStream.rangeClosed(1, count).mapToObj(Integer::toString).toList();
+    }
+}
