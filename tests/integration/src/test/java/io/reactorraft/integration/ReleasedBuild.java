@@ -55,31 +55,41 @@ final class ReleasedBuild {
         return List.copyOf(command);
     }
 
-    /** The JVMs of other tests may do the same, so the archive appears by a rename. JDK 17 crashes here at times, and leaves no archive. */
+    /**
+     * Lists the classes that a server loads, and has another JVM dump them: without the lambdas, at which JDK 17 crashes. The JVMs
+     * of other tests may do the same, so the archive appears by a rename.
+     */
     private static void writeArchive(Path jar, Path archive) {
-        List<Integer> ports = FreePorts.find(2);
         try {
             Path folder = Files.createTempDirectory(requireNonNull(jar.getParent()), "archive-");
+            Path list = folder.resolve("classes.txt");
             Path written = folder.resolve("classes.jsa");
-            try (MemberProcesses single =
-                    new MemberProcesses(folder, "archive", ports.subList(0, 1), ports.subList(1, 2))) {
-                single.start(
-                        "n1",
-                        command(
-                                jar,
-                                "-XX:ArchiveClassesAtExit=" + written,
-                                "-XX:ErrorFile=" + folder.resolve("crash.log")));
-                single.awaitReady("n1");
-                single.json("n1", "PUT", "/v1/kv/key", "value");
-                single.get("n1", "/v1/kv");
-                single.process("n1").signal("TERM");
-                if (single.process("n1").awaitExit(SOON) == 0 && Files.exists(written)) {
+            serveOnce(folder, command(jar, "-XX:DumpLoadedClassList=" + list));
+            List<String> loaded = new ArrayList<>(Files.readAllLines(list));
+            loaded.removeIf(line -> line.startsWith("@lambda-proxy"));
+            Files.write(list, loaded);
+            List<String> dump =
+                    command(jar, "-Xshare:dump", "-XX:SharedClassListFile=" + list, "-XX:SharedArchiveFile=" + written);
+            try (ServerProcess dumping = ServerProcess.runIn(folder, folder, "dump", dump)) {
+                if (dumping.awaitExit(SOON) == 0) {
                     Files.move(written, archive, StandardCopyOption.ATOMIC_MOVE);
                 }
             }
             Folders.delete(folder);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
+        }
+    }
+
+    private static void serveOnce(Path folder, List<String> server) {
+        List<Integer> ports = FreePorts.find(2);
+        try (MemberProcesses single =
+                new MemberProcesses(folder, "archive", ports.subList(0, 1), ports.subList(1, 2))) {
+            single.start("n1", server);
+            single.awaitReady("n1");
+            single.json("n1", "PUT", "/v1/kv/key", "value");
+            single.get("n1", "/v1/kv");
+            single.stop("n1");
         }
     }
 }
