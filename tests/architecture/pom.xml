@@ -62,5 +62,19 @@
       <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the order of the build: ReleasedProgramsTest reads the classes of this module and of those that it needs. -->
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-spring-boot-starter-test</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 </project>

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * gain, lose or exchange members. No other group may notice. Each write adds 1 to a sum, so if one was lost, two have the same result.
  */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class GroupsInProcessesTest {
     private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
     private static final int OF_A_FATE = 4;

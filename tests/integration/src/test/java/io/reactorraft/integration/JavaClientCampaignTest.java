@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -38,7 +37,6 @@ import reactor.core.publisher.Sinks;
  * what it measured. With {@code client.measure=true}, the servers run with Java's defaults, the clients with theirs, and times count.
  */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class JavaClientCampaignTest {

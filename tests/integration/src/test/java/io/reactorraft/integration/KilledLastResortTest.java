@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -30,7 +29,6 @@ import reactor.core.publisher.Mono;
  * A forced new cluster, and one that begins with a state, over real logs, with the process killed at any call that writes:
  * the next start, or doing it once more, ends well and loses nothing. {@code -Dlast.resort.kills=N} for more than a few.
  */
-@ExtendWith(FirstFailureStands.class)
 class KilledLastResortTest {
     private static final int KILLS = Integer.getInteger("last.resort.kills", 3);
 

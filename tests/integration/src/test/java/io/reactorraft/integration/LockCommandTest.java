@@ -21,14 +21,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code raft-server lock} with real processes: what runs under a lock runs alone, and ends with it. */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class LockCommandTest {
     private static final Duration SOON = ServerCluster.SOON;
 

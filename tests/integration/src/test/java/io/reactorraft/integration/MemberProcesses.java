@@ -125,7 +125,7 @@ final class MemberProcesses implements AutoCloseable {
     /** Waits until the member has read its log and knows a leader. */
     void awaitReady(String id) {
         await(id + " ready", () -> {
-            assertThat(process(id).alive()).as(process(id).everything()).isTrue();
+            assertThat(process(id).alive()).as(process(id)::everything).isTrue();
             try {
                 return send(id, "GET", "/readyz", "").statusCode() == 200;
             } catch (IOException notYet) {

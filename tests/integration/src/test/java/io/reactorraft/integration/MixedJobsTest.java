@@ -8,6 +8,7 @@ import io.reactorraft.coordination.CoordinationAdmin;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.Schedule;
+import io.reactorraft.harness.FullCampaign;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,8 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
@@ -25,9 +24,8 @@ import reactor.core.publisher.Mono;
  * A client has a job while a cluster of the first release with locks is upgraded. Nothing of the job reaches the log before the last member
  * knows jobs, so a member can go back. Then the job begins by itself. In a sample, {@link ClientOfReleasedServersTest} has such a job.
  */
-@EnabledIf("io.reactorraft.integration.Released#isFullTier")
+@FullCampaign
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class MixedJobsTest {
     private static final Job JOB = Job.of("poll", Schedule.fixedRate(Duration.ofMillis(500), Duration.ZERO));
 

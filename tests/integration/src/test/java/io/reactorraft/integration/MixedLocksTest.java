@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.proto.StoredSession;
 import io.reactorraft.coordination.store.proto.HashReport;
 import io.reactorraft.coordination.store.proto.HashReports;
+import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,8 +21,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * version of the coordination's rules holds until the last member is upgraded, and the states of the members never differ.
  */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class MixedLocksTest {
     private static final String TOKEN = "a-token-that-may-do-everything";
     private static final String KEPT = "kept";
@@ -90,7 +89,7 @@ class MixedLocksTest {
         assertAllReportOneHash(whileMixed);
         exchange("n1", released, kept);
         assertSecondRules("n2");
-        if (Released.isFullTier()) {
+        if (Campaigns.areFull()) {
             members.ids().forEach(id -> exchange(id, QuickStart.jar(), kept));
         }
 
@@ -101,7 +100,7 @@ class MixedLocksTest {
 
     /** Only 0.3 knows version 1 alone. In a sample, {@link ReleasedRulesTest} has the change of the rules. */
     @Test
-    @EnabledIf("io.reactorraft.integration.Released#isFullTier")
+    @FullCampaign
     void locksStayAndTheRulesChangeWithTheLastMember() {
         List<String> released = Released.named("0.3").server();
         members.ids().forEach(id -> start(id, released));

@@ -3,13 +3,13 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.testkit.FreePorts;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * upgrade, and says until then who holds them up.
  */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class MixedMembersTest {
 
     private static final int SOME = 30;
@@ -57,7 +56,7 @@ class MixedMembersTest {
 
     /** Members of the releases before locks do not say whether they have a state machine, so they are the hard case. */
     static Stream<Released> forTheFirstWrite() {
-        return Released.mixed(released -> Released.isFullTier() || !released.hasLocks());
+        return Released.mixed(released -> Campaigns.areFull() || !released.hasLocks());
     }
 
     @ParameterizedTest

@@ -3,7 +3,7 @@ package io.reactorraft.integration;
 import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.launcher.Java;
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -71,9 +71,8 @@ class MixedRolloutTest {
         for (Instance old : running()) {
             Instance present = start(ServerProcess.JAR);
             awaitWritesOfAll();
-            order(
-                    old, "lead",
-                    "leads"); // each build leads the other, and each old instance has to hand leadership over
+            // Each build leads the other, and each old instance has to hand leadership over.
+            order(old, "lead", "leads");
             awaitWritesOfAll();
             stop(old);
             order(present, "lead", "leads");
@@ -102,7 +101,7 @@ class MixedRolloutTest {
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        List<String> command = new ArrayList<>(Java.withLog());
+        List<String> command = Java.quick().openedToLog().command();
         command.addAll(List.of("-Xmx256m", "-Dlogback.configurationFile=logback.xml"));
         command.addAll(List.of("-cp", jar.toAbsolutePath() + File.pathSeparator + application));
         command.addAll(List.of(RolloutInstance.class.getName(), address, list().toString(), folder.toString()));

@@ -14,63 +14,72 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How tests start the jar. They do so hundreds of times, and an archive of its classes halves the work of a start. The first JVM that
+ * How tests start a server's jar. They do so hundreds of times, and an archive of its classes halves the work of a start. The first JVM that
  * needs the archive makes it for all others.
  */
 final class QuickStart {
     private static final Java JAVA = Java.quick().with("-Xmx256m");
-    private static final Path FOLDER = Path.of("target/quick-start").toAbsolutePath();
-    private static final Path ARCHIVE = FOLDER.resolve("server.jsa");
+    private static final Map<Path, List<String>> COMMANDS = new ConcurrentHashMap<>();
 
-    private static @Nullable List<String> command;
+    private final Path jar;
+    private final Path folder;
+    private final Java archived;
 
-    private QuickStart() {}
-
-    /** {@code java … -jar raft-server.jar}, to which arguments are added. */
-    static synchronized List<String> jar() {
-        if (command == null) {
-            try (FileChannel lock = FileChannel.open(FOLDER.resolveSibling("quick-start.lock"), CREATE, WRITE)) {
-                lock.lock();
-                provideArchive();
-            } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
-            }
-            command = List.copyOf(JAVA.with("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:cds=off")
-                    .running(ServerProcess.JAR));
-        }
-        return command;
+    private QuickStart(Path jar) {
+        this.jar = jar;
+        folder = jar.resolveSibling("quick-start");
+        archived = JAVA.with("-XX:SharedArchiveFile=" + folder.resolve("server.jsa"));
     }
 
-    private static void provideArchive() throws IOException {
-        Path madeFor = FOLDER.resolve("made-for.txt");
-        String present = JAVA.running(ServerProcess.JAR) + " " + Runtime.version() + " "
-                + Files.getLastModifiedTime(ServerProcess.JAR);
+    /** {@code java … -jar raft-server.jar} of this build, to which arguments are added. */
+    static List<String> jar() {
+        return of(ServerProcess.JAR);
+    }
+
+    /** The same for the server of any build. */
+    static List<String> of(Path jar) {
+        return COMMANDS.computeIfAbsent(jar.toAbsolutePath().normalize(), each -> new QuickStart(each).command());
+    }
+
+    private List<String> command() {
+        try (FileChannel lock = FileChannel.open(jar.resolveSibling("quick-start.lock"), CREATE, WRITE)) {
+            lock.lock();
+            provideArchive();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        return List.copyOf(archived.with("-Xlog:cds=off").running(jar));
+    }
+
+    private void provideArchive() throws IOException {
+        Path madeFor = folder.resolve("made-for.txt");
+        String present = JAVA.running(jar) + " " + Runtime.version() + " " + Files.getLastModifiedTime(jar);
         if (Files.exists(madeFor) && Files.readString(madeFor).equals(present)) {
             return;
         }
-        Folders.delete(Files.createDirectories(FOLDER));
-        Files.createDirectories(FOLDER);
-        Path classes = Files.write(FOLDER.resolve("classes.list"), usualClasses());
-        Java archived = JAVA.with("-XX:SharedArchiveFile=" + ARCHIVE);
-        String jar = ServerProcess.JAR.toAbsolutePath().toString();
-        run(archived.command("-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-cp", jar));
+        Folders.delete(Files.createDirectories(folder));
+        Files.createDirectories(folder);
+        Path classes = Files.write(folder.resolve("classes.list"), usualClasses());
+
+        run(archived.command("-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-cp", jar.toString()));
         // Without this flag, Java passes over an archive that does not fit, and the tests only get slow.
-        run(archived.with("-Xshare:on").running(ServerProcess.JAR, "--version"));
+        run(archived.with("-Xshare:on").running(jar, "--version"));
         Files.writeString(madeFor, present);
     }
 
     /** What a server and a command load for a write. */
-    private static List<String> usualClasses() throws IOException {
-        Path ofServer = FOLDER.resolve("server.list");
-        Path ofCommand = FOLDER.resolve("command.list");
+    private List<String> usualClasses() throws IOException {
+        Path ofServer = folder.resolve("server.list");
+        Path ofCommand = folder.resolve("command.list");
         String peer = "127.0.0.1:" + FreePorts.one();
         String http = "127.0.0.1:" + FreePorts.one();
-        List<String> serve = new Serve("quick-start", "n1", FOLDER.resolve("data"), peer, http)
+        List<String> serve = new Serve("quick-start", "n1", folder.resolve("data"), peer, http)
                 .command(listingClasses(ofServer), List.of("--initial-cluster", "n1=" + peer));
-        try (ServerProcess server = ServerProcess.run(FOLDER, "server", serve)) {
+        try (ServerProcess server = ServerProcess.run(folder, "server", serve)) {
             server.awaitOut(line -> line.startsWith("ready id=n1 "), ServerCluster.SOON);
             run(listingClasses(ofCommand, "put", "key", "value", "--endpoints=http://" + http, "--timeout=60s"));
             server.signal("TERM");
@@ -92,12 +101,12 @@ final class QuickStart {
         return lines.subList(0, lines.size() - 1);
     }
 
-    private static List<String> listingClasses(Path list, String... arguments) {
-        return JAVA.with("-XX:DumpLoadedClassList=" + list).running(ServerProcess.JAR, arguments);
+    private List<String> listingClasses(Path list, String... arguments) {
+        return JAVA.with("-XX:DumpLoadedClassList=" + list).running(jar, arguments);
     }
 
-    private static void run(List<String> command) {
-        try (ServerProcess process = ServerProcess.run(FOLDER, "step", command)) {
+    private void run(List<String> command) {
+        try (ServerProcess process = ServerProcess.run(folder, "step", command)) {
             assertThat(process.awaitExit(ServerCluster.SOON))
                     .as(process.everything())
                     .isZero();

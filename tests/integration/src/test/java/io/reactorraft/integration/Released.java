@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.Campaigns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,14 +35,10 @@ record Released(String name, String commit) {
         return all().stream().filter(each -> each.name.equals(name)).findFirst().orElseThrow();
     }
 
-    static boolean isFullTier() {
-        return Integer.getInteger("campaign.percent", 100) >= 100;
-    }
-
     /** The releases whose builds run in this tier: the oldest and the latest in a sample, and else all. */
     static List<Released> mixed() {
         List<Released> all = all();
-        return isFullTier() ? all : List.of(all.get(0), all.get(all.size() - 1));
+        return Campaigns.areFull() ? all : List.of(all.get(0), all.get(all.size() - 1));
     }
 
     static Stream<Released> mixed(Predicate<Released> fits) {
@@ -78,7 +75,7 @@ record Released(String name, String commit) {
 
     /** The command that runs its server. Needs the {@link #jar}. */
     List<String> server() {
-        return ReleasedBuild.server(jar());
+        return QuickStart.of(jar());
     }
 
     @Override

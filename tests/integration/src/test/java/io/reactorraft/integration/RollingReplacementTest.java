@@ -10,12 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members change under writes, reads and a watch that never rest: nothing acknowledged is lost, no event missed or doubled. */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class RollingReplacementTest {
 
     private static final Duration SOON = ServerCluster.SOON;

@@ -19,13 +19,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Three whole servers in the JVM that BlockHound watches: no request of theirs blocks a thread that must not block. */
-@ExtendWith(FirstFailureStands.class)
 class ServersInOneJvmTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 

@@ -20,7 +20,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * upgraded in the restart that gives it its certificate, so members with and without TLS talk to each other.
  */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class TlsTransitionTest {
 
     private static final int SOME = 30;

@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** What was waited for did not come in time: on a machine that others use too this says little about what was tested. */
-public final class TooSlow extends AssertionError {
+/** What was waited for did not come in time. */
+final class TooSlow extends AssertionError {
     private static final long serialVersionUID = 1;
 
     TooSlow(String message) {

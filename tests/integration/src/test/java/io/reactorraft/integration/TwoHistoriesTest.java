@@ -13,12 +13,10 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people do to data directories in good faith, so that acknowledged writes are on one side alone. */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class TwoHistoriesTest {
 
     @TempDir

@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,7 +31,6 @@ import reactor.core.publisher.Mono;
 
 /** A cluster of a released commit gets a part, with nothing but the restarts of its upgrade. */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class UpgradeToPartsTest {
     private static final int WRITES = 20;
 

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 final class WritesOnce implements AutoCloseable {
 
     private static final String PREFIX = "load/";
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int PAGE = 1_000;
 
     private final MemberProcesses members;
@@ -32,6 +33,7 @@ final class WritesOnce implements AutoCloseable {
     private final List<Thread> threads;
     private volatile List<String> endpoints;
     private volatile boolean running = true;
+    private volatile boolean closed;
     private volatile String newest = "";
 
     WritesOnce(MemberProcesses members) {
@@ -112,18 +114,14 @@ final class WritesOnce implements AutoCloseable {
     }
 
     private boolean writeUntilAcknowledged(String key, String once) {
-        for (int attempt = key.hashCode() & 7; ; attempt++) {
+        for (int attempt = key.hashCode() & 7; !closed; attempt++) {
             List<String> ids = endpoints;
             try {
                 HttpResponse<String> response = members.send(
                         ids.get(attempt % ids.size()), "PUT", "/v1/kv/" + key, key, "Idempotency-Key", once);
                 if (response.statusCode() == 200) {
                     acknowledged.put(
-                            key,
-                            new ObjectMapper()
-                                    .readTree(response.body())
-                                    .path("revision")
-                                    .asLong());
+                            key, JSON.readTree(response.body()).path("revision").asLong());
                     return true;
                 }
                 if (response.statusCode() != 503 && response.statusCode() != 504) {
@@ -135,6 +133,7 @@ final class WritesOnce implements AutoCloseable {
             }
             ServerProcess.pause();
         }
+        return false;
     }
 
     private void read() {
@@ -161,5 +160,6 @@ final class WritesOnce implements AutoCloseable {
     @Override
     public void close() {
         running = false;
+        closed = true;
     }
 }

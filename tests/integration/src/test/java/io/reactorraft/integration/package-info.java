@@ -5,11 +5,11 @@
  *   one process           ServerProcess, QuickStart, NewerJava
  *   a cluster of servers  MemberProcesses starts and asks members of any build; ServerCluster is three of this build
  *   clients               WritesOnce, WatchesOnce, LockClient
- *   released versions     Released, MemberState, ZippedFolder
+ *   released versions     Released, ReleasedBuild, RecordedCluster, MemberState, ZippedFolder
  *   nodes in this JVM     Trio, RealNodes, Sum, CutLog, Leftovers
  *   embedding programs    GroupsProcess, GroupsMember, GroupsReport, LeaseMember
  *   deployments           FakeKubernetes, Namespaces
- *   all tests             TooSlow, FirstFailureStands, Folders
+ *   all tests             TooSlow, Folders
  * </pre>
  *
  * <p>A test is named after the promise that it checks. Tests with releases begin with {@code Released}, {@code Mixed}, {@code

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.reactorraft.harness.Campaigns;
-import io.reactorraft.integration.FirstFailureStands;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -12,12 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of every campaign. */
 @Tag("campaign")
-@ExtendWith(FirstFailureStands.class)
 class TortureTest {
 
     /** All but changes of the members, which have a run of their own: {@link TortureOfMembersTest}. */
