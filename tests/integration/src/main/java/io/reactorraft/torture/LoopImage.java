@@ -80,6 +80,9 @@ final class LoopImage implements AutoCloseable {
 
     /** A copy of what reached the disk by now. */
     void copyTo(Path copy) throws IOException, InterruptedException {
+        // Another mount namespace may still hold the last copy. Mounting the same file again would show that file
+        // system.
+        Files.deleteIfExists(copy);
         Sandbox.run("cp", "--sparse=always", image.toString(), copy.toString());
     }
 

@@ -3,6 +3,7 @@ package io.reactorraft.torture;
 import io.reactorraft.spi.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -215,6 +216,11 @@ final class PowerLossCampaign implements Campaign {
                     }
                 }
                 return true;
+            } catch (NoSuchFileException threadEnded) {
+                if (!Files.exists(Path.of("/proc/" + pid))) {
+                    throw threadEnded;
+                }
+                return false;
             }
         }
     }
