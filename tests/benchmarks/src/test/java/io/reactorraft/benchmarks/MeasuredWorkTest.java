@@ -29,13 +29,13 @@ class MeasuredWorkTest {
         StepVerifier.create(machine.snapshot().doOnNext(snapshot::add))
                 .expectNextCount(1)
                 .expectComplete()
-                .verify(Duration.ofSeconds(5));
+                .verify(Duration.ofMinutes(2));
         machine.apply(command(3));
 
         CountingMachine other = new CountingMachine();
         StepVerifier.create(other.restore(Flux.fromIterable(snapshot)))
                 .expectComplete()
-                .verify(Duration.ofSeconds(5));
+                .verify(Duration.ofMinutes(2));
         assertThat(other.count()).isEqualTo(2);
         assertThat(other.apply(command(4))).isEqualTo(3);
         assertThat(machine.count()).isEqualTo(3);

@@ -112,6 +112,7 @@ class RealClusterTest {
             run(arguments);
             boolean disturbed = resultLines().stream()
                     .anyMatch(line -> line.number("errors") > 0
+                            || line.number("opsPerSec") == 0
                             || "false".equals(line.pairs().get("leader")));
             if (!disturbed || attempt == ATTEMPTS) {
                 return;

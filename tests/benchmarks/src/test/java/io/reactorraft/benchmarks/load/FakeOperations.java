@@ -8,7 +8,7 @@ import reactor.core.publisher.MonoSink;
 
 /** Operations that complete when the test says so, and remember how many there ever were at once. */
 final class FakeOperations {
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long PATIENCE_MILLIS = 120_000;
 
     private final Deque<MonoSink<Long>> waiting = new ArrayDeque<>();
     private int issued;

@@ -145,6 +145,7 @@ class LoadDriverTest {
             operations.awaitInFlight(inFlight);
             operations.complete(1);
         }
+        operations.awaitInFlight(inFlight); // the driver counts an outcome before it issues the next operation
     }
 
     @FunctionalInterface
