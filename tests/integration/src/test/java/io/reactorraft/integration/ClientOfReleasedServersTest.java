@@ -88,16 +88,21 @@ class ClientOfReleasedServersTest {
         CompletableFuture<List<Change<String>>> watch =
                 keys.watch("a", before).take(3).collectList().toFuture();
 
-        restart(servers, "n1");
+        restart(servers, "n1", QuickStart.jar());
         keys.put("a", "mixed").block(SOON);
         servers.members().awaitLeading("n1");
         if (released.hasClient()) {
             useTheRest(servers, client);
         } else {
             assertTheRestWaitsForTheLastMember(servers);
+            // The waiting job has left nothing in the log that closes the way back.
+            restart(servers, "n1", released.server());
+            assertThat(servers.members().get("n1", "/v1/kv?prefix=a").path("entries"))
+                    .hasSize(1);
+            restart(servers, "n1", QuickStart.jar());
         }
 
-        restart(servers, "n2");
+        restart(servers, "n2", QuickStart.jar());
         keys.put("a", "upgraded").block(SOON);
 
         assertThat(watch.get(SOON.toSeconds(), TimeUnit.SECONDS))
@@ -138,18 +143,30 @@ class ClientOfReleasedServersTest {
                         .onErrorReturn(RaftException.Rejected.class, false)
                         .blockOptional(SOON)
                         .orElseThrow());
-        keys.range("").then().block(SOON);
+        assertThat(keys.range("").collectList().block(SOON))
+                .isEqualTo(keys.get("a").flux().collectList().block(SOON));
         members.await("runs of the job", () -> firings.size() >= before + 3);
         assertThat(firings.stream().map(Firing::scheduledTime)).isSorted().doesNotHaveDuplicates();
-        members.await("numbered writes", new Seldom(() -> {
-            keys.delete("none").block(SOON);
-            return servers.meter("n1", "raft_kv_writers{") > 0;
-        }));
+        assertANewClientNumbersItsWrites(servers);
     }
 
-    private static void restart(ServersForClients servers, String id) {
+    private static void assertANewClientNumbersItsWrites(ServersForClients servers) {
+        servers.members().get("n1", "/v1/kv"); // after this read, n1 counts all earlier writers
+        double before = servers.meter("n1", "raft_kv_writers{");
+        RaftClient client = client(servers);
+        try {
+            servers.members().await("numbered writes", new Seldom(() -> {
+                client.keys(Codec.utf8()).delete("none").block(SOON);
+                return servers.meter("n1", "raft_kv_writers{") > before;
+            }));
+        } finally {
+            client.close().block(SOON);
+        }
+    }
+
+    private static void restart(ServersForClients servers, String id, List<String> server) {
         servers.members().stop(id);
-        servers.start(id, QuickStart.jar());
+        servers.start(id, server);
         servers.members().awaitReady(id);
     }
 

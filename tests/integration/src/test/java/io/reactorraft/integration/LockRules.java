@@ -13,6 +13,9 @@ final class LockRules {
 
     private static final int BEYOND_THE_GAPS = 10 * MAX_RANGES;
 
+    /** So many of the long names take more than the 16 MiB that version 2 allows. */
+    private static final int LONG_NAMES = 11_100;
+
     private LockRules() {}
 
     /** What n1 shows of the coordination in its status. */
@@ -68,7 +71,19 @@ final class LockRules {
         client.release("beyond", BEYOND_THE_GAPS);
     }
 
-    static List<String> numbers(int count) {
+    /** Version 1 has no quota for the names of locks. */
+    static void takeBeyondTheQuota(LockClient client) {
+        ServerCluster.eachOf(
+                numbers(LONG_NAMES), number -> client.take("€".repeat(507) + number, Long.parseLong(number)));
+    }
+
+    /** Version 2 refuses the same session a further name, and lets the session end. */
+    static void endBeyondTheQuota(LockClient client) {
+        client.assertRefused("PUT", "one-more", LONG_NAMES + 1, 503, "use shorter names");
+        client.end();
+    }
+
+    private static List<String> numbers(int count) {
         return IntStream.rangeClosed(1, count).mapToObj(Integer::toString).toList();
     }
 }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -25,7 +24,6 @@ import reactor.core.publisher.Mono;
  * knows jobs, so a member can go back. Then the job begins by itself. In a sample, {@link ClientOfReleasedServersTest} has such a job.
  */
 @FullCampaign
-@Tag("campaign")
 class MixedJobsTest {
     private static final Job JOB = Job.of("poll", Schedule.fixedRate(Duration.ofMillis(500), Duration.ZERO));
 

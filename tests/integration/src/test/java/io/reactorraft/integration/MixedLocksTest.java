@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.proto.StoredSession;
 import io.reactorraft.coordination.store.proto.HashReport;
 import io.reactorraft.coordination.store.proto.HashReports;
-import io.reactorraft.harness.Campaigns;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
@@ -33,9 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MixedLocksTest {
     private static final String TOKEN = "a-token-that-may-do-everything";
     private static final String KEPT = "kept";
-
-    /** So many of the long names take more than the 16 MiB that version 2 allows. */
-    private static final int LONG_NAMES = 11_100;
 
     /** A round of hashes is left out if leadership changes at the wrong moment. */
     private static final Duration SEVERAL_ROUNDS = Duration.ofMinutes(5);
@@ -89,9 +85,7 @@ class MixedLocksTest {
         assertAllReportOneHash(whileMixed);
         exchange("n1", released, kept);
         assertSecondRules("n2");
-        if (Campaigns.areFull()) {
-            members.ids().forEach(id -> exchange(id, QuickStart.jar(), kept));
-        }
+        members.ids().forEach(id -> exchange(id, QuickStart.jar(), kept));
 
         holder.release(KEPT, 1);
         assertThat(waiter.take(KEPT, 1)).isGreaterThan(fence);
@@ -124,15 +118,15 @@ class MixedLocksTest {
         long beforeTheLimits = appliedIndex();
         LockClient withGaps = lastingSession();
         LockRules.takeBeyondTheLimitOfGaps(withGaps);
-        LockClient withLongNames = takeBeyondTheQuota();
+        LockClient withLongNames = lastingSession();
+        LockRules.takeBeyondTheQuota(withLongNames);
         assertAllReportOneHash(beforeTheLimits);
         sameState();
         assertThat(LockRules.version(members)).isEqualTo(1);
 
         exchange("n3", QuickStart.jar(), kept);
         LockRules.awaitVersion(members, 2);
-        withLongNames.assertRefused("PUT", "one-more", LONG_NAMES + 1, 503, "use shorter names");
-        withLongNames.end();
+        LockRules.endBeyondTheQuota(withLongNames);
         LockRules.releaseBeyondTheLimitOfGaps(withGaps);
         assertSecondRules("n1");
         awaitNotedSilence();
@@ -178,13 +172,6 @@ class MixedLocksTest {
             }
             return stored.filter(session -> session.getSilentMillis() > 0).isPresent();
         }));
-    }
-
-    private LockClient takeBeyondTheQuota() {
-        LockClient client = lastingSession();
-        ServerCluster.eachOf(
-                LockRules.numbers(LONG_NAMES), number -> client.take("€".repeat(507) + number, Long.parseLong(number)));
-        return client;
     }
 
     /** Once a minute the leader asks for the hashes, and each member computes its own with the code of its release. */

@@ -30,12 +30,15 @@ class ReleasedRulesTest {
             early.end();
             LockClient withGaps = LockClient.open(members, "n1");
             LockRules.takeBeyondTheLimitOfGaps(withGaps);
+            LockClient withLongNames = LockClient.open(members, "n1");
+            LockRules.takeBeyondTheQuota(withLongNames);
             JsonNode kept = members.get("n1", "/v1/locks/early");
             LockRules.awaitHeldUpBy(members, "n3");
             assertThat(LockRules.version(members)).isEqualTo(1);
 
             cluster.start(List.of("n3"));
             LockRules.awaitVersion(members, 2);
+            LockRules.endBeyondTheQuota(withLongNames);
             LockRules.releaseBeyondTheLimitOfGaps(withGaps);
             LockRules.assertSecond(LockClient.open(members, "n3"));
             for (String id : members.ids()) {

@@ -221,7 +221,8 @@ class SecurityPageTest {
 
     private void put() {
         clientFiles.lock();
-        try (ServerProcess put = start(STRANGER, home, "raft-server put load x --profile certs/client/profile.yaml")) {
+        try (ServerProcess put =
+                start(STRANGER, home, "raft-server put load x --timeout 60s --profile certs/client/profile.yaml")) {
             assertThat(put.awaitExit(SOON)).as(put.everything()).isZero();
         } finally {
             clientFiles.unlock();
