@@ -103,8 +103,8 @@
     <!-- Chronicle maps memory through JDK internals; see wal/src/main/java/io/reactorraft/wal/internal/jvm/JvmFlags.java. -->
     <chronicle.jvm.flags>--add-opens java.base/java.lang.reflect=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Dchronicle.disk.monitor.disable=true</chronicle.jvm.flags>
     <surefire.jvm.flags/>
-    <!-- Most tests end before the optimizing compiler pays off. The full campaigns set this empty. -->
-    <surefire.jit.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</surefire.jit.flags>
+    <!-- Most tests end before the optimizing compiler and G1 pay off. The full campaigns set this empty. -->
+    <surefire.jit.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</surefire.jit.flags>
     <!-- JUnit tags. Tests that take long are campaigns, and run with the profile of this name. -->
     <test.groups/>
     <test.excludedGroups>campaign</test.excludedGroups>
@@ -466,7 +466,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>-XX:+UseSerialGC ${surefire.jit.flags} ${surefire.jvm.flags}</argLine>
+            <argLine>${surefire.jit.flags} ${surefire.jvm.flags}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>

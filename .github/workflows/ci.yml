@@ -30,7 +30,7 @@ jobs:
             17
           cache: maven
       - run: JDKS="$JAVA_HOME_25_X64" .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--full' || '' }}
-      - if: failure()
+      - if: failure() || cancelled()
         uses: actions/upload-artifact@v4
         with:
           name: test-logs

@@ -15,7 +15,7 @@
     <main.class>io.reactorraft.simulation.SimulationMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- Simulations run long enough for the optimizing compiler, if it inlines little. -->
-    <surefire.jit.flags>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600</surefire.jit.flags>
+    <surefire.jit.flags>-XX:+UseSerialGC -XX:FreqInlineSize=60 -XX:InlineSmallCode=600</surefire.jit.flags>
     <forkCount>2</forkCount>
   </properties>
 

@@ -33,8 +33,8 @@ class BigSnapshotTest {
     @Test
     void arrivesThoughItsConnectionBreaksHalfWay(@TempDir Path directory) throws IOException, InterruptedException {
         Path out = directory.resolve("out");
-        Process process = new ProcessBuilder(Java.quick()
-                        .with("-Xmx128m", "-XX:MaxDirectMemorySize=128m")
+        Java java = MEASURES ? Java.plain() : Java.quick();
+        Process process = new ProcessBuilder(java.with("-Xmx128m", "-XX:MaxDirectMemorySize=128m")
                         .running(BigSnapshot.class, String.valueOf(MIB)))
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
