@@ -7,9 +7,12 @@ import io.netty.util.ResourceLeakDetector;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.testkit.TransportNode;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
@@ -143,15 +146,18 @@ public class NothingIsLeftTest {
 
     public static void awaitNoThreadOfOurs() {
         long deadline = System.nanoTime() + SOON.toNanos();
-        while (!threadsOfOurs().isEmpty() && System.nanoTime() < deadline) {
+        List<String> threads = threadsOfOurs();
+        while (!threads.isEmpty() && System.nanoTime() < deadline) {
             LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
+            threads = threadsOfOurs();
         }
-        assertThat(threadsOfOurs()).isEmpty();
+        assertThat(threads).isEmpty();
     }
 
+    /** The threads of one moment. {@link Thread#getAllStackTraces} can miss both a thread that ends and one that it has just started. */
     private static List<String> threadsOfOurs() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .map(Thread::getName)
+        return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 0))
+                .map(ThreadInfo::getThreadName)
                 .filter(name -> name.startsWith("raft-"))
                 .filter(name -> !name.startsWith("raft-dns-")) // all look-ups of a process share it
                 .toList();
