@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which server leads the cluster, as a client sees it. For a leader among the instances of an application, use {@link
- * Coordination#leadership}.
+ * io.reactorraft.coordination.Coordination#leadership}.
  *
  * @param leaderId null: the client knows no leader, or has no connection
  */
