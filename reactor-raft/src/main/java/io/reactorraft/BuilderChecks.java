@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spi.Transport;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,15 +21,18 @@ final class BuilderChecks {
         Set<String> ids = new LinkedHashSet<>();
         for (Member member : members) {
             if (!ids.add(member.id())) {
-                throw new IllegalArgumentException("member '" + member.id() + "' is named twice in members(...)");
+                throw new SettingRefusedException(
+                        "members", "member '" + member.id() + "' is named twice in members(...)");
             }
         }
         Set<String> addresses = members.stream().map(Member::address).collect(Collectors.toSet());
         if (addresses.size() < members.size()) {
-            throw new IllegalArgumentException("two members share an address in members(...): "
-                    + members.stream()
-                            .map(member -> member.id() + "=" + member.address())
-                            .collect(Collectors.joining(",")));
+            throw new SettingRefusedException(
+                    "members",
+                    "two members share an address in members(...): "
+                            + members.stream()
+                                    .map(member -> member.id() + "=" + member.address())
+                                    .collect(Collectors.joining(",")));
         }
         return ids;
     }
@@ -45,9 +49,12 @@ final class BuilderChecks {
             }
         });
         if (!durable.isEmpty()) {
-            throw new IllegalArgumentException("with discovery, the state of " + String.join(" and ", durable)
-                    + " is lost with the last instance, and its latest writes with a majority. Accept that with"
-                    + " stateMayBeLost(), or use fixed members with data directories");
+            String loss = "with discovery, the state of " + String.join(" and ", durable)
+                    + " is lost with the last instance, and its latest writes with a majority";
+            throw new SettingRefusedException(
+                    "stateMayBeLost",
+                    loss,
+                    loss + ". Accept that with stateMayBeLost(), or use fixed members with data directories");
         }
     }
 
@@ -58,9 +65,14 @@ final class BuilderChecks {
         }
     }
 
+    /** {@code rule} follows the name of the setting in the message. */
+    static SettingRefusedException refusal(String setting, String rule) {
+        return new SettingRefusedException(setting, rule, setting + " " + rule);
+    }
+
     static void requireName(String what, String name) {
         if (name.isBlank() || name.length() > 255) {
-            throw new IllegalArgumentException(what + " has 1 to 255 characters, got '" + name + "'");
+            throw refusal(what, "has 1 to 255 characters, got '" + name + "'");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.spi.SettingRefusedException;
 import java.util.Map;
 
 /**
@@ -15,15 +16,15 @@ public record Member(String id, String address, boolean learner, Map<String, Str
         checkId(id);
         int colon = address.lastIndexOf(':');
         if (colon < 1 || !validPort(address.substring(colon + 1))) {
-            throw new IllegalArgumentException(
-                    "the address of member '" + id + "' must be host:port, got '" + address + "'");
+            throw new SettingRefusedException(
+                    "address", "the address of member '" + id + "' must be host:port, got '" + address + "'");
         }
         tags = Map.copyOf(tags);
     }
 
     private static void checkId(String id) {
         if (id.isBlank() || id.length() > 64) {
-            throw new IllegalArgumentException("a member's id has 1 to 64 characters, got '" + id + "'");
+            throw new SettingRefusedException("id", "a member's id has 1 to 64 characters, got '" + id + "'");
         }
     }
 

@@ -288,54 +288,60 @@ public final class RaftConfig {
             slowApply = countable(slowApply);
             slowSync = countable(slowSync);
             snapshotPause = countable(snapshotPause);
-            require(heartbeatInterval.toMillis() >= 1, "heartbeatInterval must be at least 1 ms", heartbeatInterval);
+            require(heartbeatInterval.toMillis() >= 1, "heartbeatInterval", "must be at least 1 ms", heartbeatInterval);
             require(
                     electionTimeout.compareTo(heartbeatInterval.multipliedBy(3)) >= 0,
-                    "electionTimeout must be at least 3 heartbeat intervals (" + heartbeatInterval + ")",
+                    "electionTimeout",
+                    "must be at least 3 heartbeat intervals (" + heartbeatInterval + ")",
                     electionTimeout);
             require(
                     electionTimeout.compareTo(Duration.ofHours(1)) <= 0,
-                    "electionTimeout is at most 1 h",
+                    "electionTimeout",
+                    "is at most 1 h",
                     electionTimeout);
-            require(isPositive(requestTimeout), "requestTimeout must be positive", requestTimeout);
-            require(isPositive(stopGrace), "stopGrace must be positive", stopGrace);
-            require(isPositive(slowApply), "slowApply must be positive", slowApply);
-            require(maxInflightMessages >= 1, "maxInflightMessages must be at least 1", maxInflightMessages);
-            require(maxAppendBytes >= 1, "maxAppendBytes must be at least 1", maxAppendBytes);
+            require(isPositive(requestTimeout), "requestTimeout", "must be positive", requestTimeout);
+            require(isPositive(stopGrace), "stopGrace", "must be positive", stopGrace);
+            require(isPositive(slowApply), "slowApply", "must be positive", slowApply);
+            require(maxInflightMessages >= 1, "maxInflightMessages", "must be at least 1", maxInflightMessages);
+            require(maxAppendBytes >= 1, "maxAppendBytes", "must be at least 1", maxAppendBytes);
             require(
                     maxInflightBytes >= maxAppendBytes,
-                    "maxInflightBytes must be at least maxAppendBytes (" + maxAppendBytes + ")",
+                    "maxInflightBytes",
+                    "must be at least maxAppendBytes (" + maxAppendBytes + ")",
                     maxInflightBytes);
             require(
                     maxProposalBytes >= 1 && maxProposalBytes <= 8L << 20,
-                    "maxProposalBytes must be 1 byte to 8 MiB",
+                    "maxProposalBytes",
+                    "must be 1 byte to 8 MiB",
                     maxProposalBytes);
-            require(maxPendingProposals >= 1, "maxPendingProposals must be at least 1", maxPendingProposals);
+            require(maxPendingProposals >= 1, "maxPendingProposals", "must be at least 1", maxPendingProposals);
             require(
                     maxPendingBytes >= maxProposalBytes,
-                    "maxPendingBytes must be at least maxProposalBytes (" + maxProposalBytes + ")",
+                    "maxPendingBytes",
+                    "must be at least maxProposalBytes (" + maxProposalBytes + ")",
                     maxPendingBytes);
-            require(maxPendingReads >= 1, "maxPendingReads must be at least 1", maxPendingReads);
+            require(maxPendingReads >= 1, "maxPendingReads", "must be at least 1", maxPendingReads);
             require(
                     sessionTimeout.toMillis() >= 1 && sessionTimeout.compareTo(Duration.ofDays(365)) <= 0,
-                    "sessionTimeout must be 1 ms to 365 days",
+                    "sessionTimeout",
+                    "must be 1 ms to 365 days",
                     sessionTimeout);
-            require(isPositive(slowSync), "slowSync must be positive", slowSync);
-            require(proposeAllWindow >= 1, "proposeAllWindow must be at least 1", proposeAllWindow);
-            require(maxSessions >= 1, "maxSessions must be at least 1", maxSessions);
-            require(snapshotLogBytes >= 1, "snapshotLogBytes must be at least 1", snapshotLogBytes);
-            require(snapshotEntries >= 0, "snapshotEntries must be 0 (by bytes alone) or more", snapshotEntries);
-            require(!snapshotPause.isNegative(), "snapshotPause must not be negative", snapshotPause);
-            require(keepEntries >= 0, "keepEntries must not be negative", keepEntries);
+            require(isPositive(slowSync), "slowSync", "must be positive", slowSync);
+            require(proposeAllWindow >= 1, "proposeAllWindow", "must be at least 1", proposeAllWindow);
+            require(maxSessions >= 1, "maxSessions", "must be at least 1", maxSessions);
+            require(snapshotLogBytes >= 1, "snapshotLogBytes", "must be at least 1", snapshotLogBytes);
+            require(snapshotEntries >= 0, "snapshotEntries", "must be 0 (by bytes alone) or more", snapshotEntries);
+            require(!snapshotPause.isNegative(), "snapshotPause", "must not be negative", snapshotPause);
+            require(keepEntries >= 0, "keepEntries", "must not be negative", keepEntries);
         }
 
         private static boolean isPositive(Duration duration) {
             return !duration.isNegative() && !duration.isZero();
         }
 
-        private static void require(boolean valid, String rule, Object value) {
+        private static void require(boolean valid, String setting, String rule, Object value) {
             if (!valid) {
-                throw new IllegalArgumentException(rule + ", got " + value);
+                throw BuilderChecks.refusal(setting, rule + ", got " + value);
             }
         }
     }

@@ -15,6 +15,7 @@ import io.reactorraft.internal.discovery.TemporaryDirectories;
 import io.reactorraft.internal.node.NodeFactory;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
@@ -94,17 +95,18 @@ public final class RaftNodeBuilder<C, R> {
      * answer that the list may give, plus 5 s. 40 s unless set; below 30 s only for development.
      */
     public RaftNodeBuilder<C, R> settle(Duration settle) {
-        refuse(
-                settle.compareTo(Duration.ofSeconds(1)) < 0 || settle.compareTo(Duration.ofHours(1)) > 0,
-                "settle",
-                "must be between 1 s and 1 h, got " + settle);
+        if (settle.compareTo(Duration.ofSeconds(1)) < 0 || settle.compareTo(Duration.ofHours(1)) > 0) {
+            throw BuilderChecks.refusal("settle", "must be between 1 s and 1 h, got " + settle);
+        }
         this.settle = settle;
         return this;
     }
 
     /** With a {@link Discovery}: the number of voters in a large group, 3 or 5. 5 unless set. */
     public RaftNodeBuilder<C, R> maxVoters(int maxVoters) {
-        refuse(maxVoters != 3 && maxVoters != 5, "maxVoters", "must be 3 or 5, got " + maxVoters);
+        if (maxVoters != 3 && maxVoters != 5) {
+            throw BuilderChecks.refusal("maxVoters", "must be 3 or 5, got " + maxVoters);
+        }
         this.maxVoters = maxVoters;
         return this;
     }
@@ -361,7 +363,8 @@ public final class RaftNodeBuilder<C, R> {
             throw new IllegalArgumentException("node '" + id + "' has no part '" + name + "': add it with part(...)");
         });
         if (!settings.isFounder()) {
-            throw new IllegalArgumentException("node '" + id + "' is not among members(...), which start the group");
+            throw new SettingRefusedException(
+                    "members", "node '" + id + "' is not among members(...), which start the group");
         }
         return new Founding(settings, stateMachine.version(), ofParts)
                 .write(
@@ -433,7 +436,7 @@ public final class RaftNodeBuilder<C, R> {
         Member self = self();
         Path directory = dataDir;
         if (directory == null) {
-            throw new IllegalArgumentException("node '" + id + "' needs a dataDir(...)");
+            throw new SettingRefusedException("dataDir", "node '" + id + "' needs a dataDir(...)");
         }
         requireName("clusterId", clusterId);
         requireName("groupId", groupId);
@@ -452,7 +455,8 @@ public final class RaftNodeBuilder<C, R> {
 
     private Member self() {
         if (members.isEmpty() && seeds == null) {
-            throw new IllegalArgumentException(
+            throw new SettingRefusedException(
+                    "members",
                     "node '" + id + "' needs members(...): those that start the group, for instance n1=host:7001;"
                             + " or join(...): members to ask to be let in");
         }
@@ -465,12 +469,12 @@ public final class RaftNodeBuilder<C, R> {
             return new Member(id, address == null ? listed.address() : address, listed.learner(), tags);
         }
         if (seeds == null) {
-            throw new IllegalArgumentException(
-                    "node '" + id + "' is not among members(...): " + String.join(", ", ids));
+            throw new SettingRefusedException(
+                    "members", "node '" + id + "' is not among members(...): " + String.join(", ", ids));
         }
         if (address == null) {
-            throw new IllegalArgumentException(
-                    "node '" + id + "' joins a group and needs an address(...) at which it is reached");
+            throw new SettingRefusedException(
+                    "address", "node '" + id + "' joins a group and needs an address(...) at which it is reached");
         }
         return new Member(id, address, joinsAsLearner, tags);
     }

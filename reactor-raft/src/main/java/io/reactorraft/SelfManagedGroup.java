@@ -26,6 +26,14 @@ public interface SelfManagedGroup {
     DiscoveryStatus status();
 
     /**
+     * Whether the settle time is over, and a listed address that does not answer keeps this instance from a group. In the first rollout of an
+     * application, its old instances are such addresses. Never blocks.
+     */
+    default boolean waitsForSilentAddress() {
+        return false;
+    }
+
+    /**
      * Emits each group once, when this instance has caught up with it. The stream is hot and begins with the latest group. A slow
      * subscriber gets only the latest value. Completes when the node ends.
      */

@@ -14,6 +14,11 @@ import reactor.util.context.ContextView;
  * log says so, and the proposal goes its way.
  */
 public interface Tracing {
+    /**
+     * A key of Reactor's {@code Context}, with any value. Such a proposal joins a trace that is under way, and begins none. Libraries mark
+     * their own writes so, such as heartbeats.
+     */
+    String BEGINS_NO_TRACE = "io.reactorraft.begins-no-trace";
 
     /** Follows nothing. */
     Tracing NONE = new Tracing() {

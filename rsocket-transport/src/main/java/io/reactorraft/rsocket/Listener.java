@@ -33,6 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.netty.ChannelBindException;
 import reactor.netty.Connection;
 import reactor.netty.DisposableServer;
@@ -86,7 +87,17 @@ final class Listener {
                             .map(bound -> new HostPort(target.host(), ((InetSocketAddress) bound.address()).getPort())
                                     .toString());
                 })
-                .onErrorMap(error -> !(error instanceof LinkageError), error -> refusal(listenAddress, error));
+                .onErrorResume(error -> !(error instanceof LinkageError), error -> explained(listenAddress, error));
+    }
+
+    /** Reactor Netty 1.1 drops the system's answer, so a second attempt has to fetch it. */
+    private static Mono<String> explained(String listenAddress, Throwable error) {
+        Mono<String> refused = Mono.error(refusal(listenAddress, error));
+        return error instanceof ChannelBindException && error.getCause() == null
+                ? Mono.fromRunnable(() -> probe(listenAddress))
+                        .subscribeOn(Schedulers.boundedElastic())
+                        .then(refused)
+                : refused;
     }
 
     private static void warnIfHidden(HostPort asked, InetSocketAddress bound) {

@@ -139,7 +139,12 @@ final class Listing {
                 + latest
                 + ", so this instance bootstraps no group. On Kubernetes, the service must be headless, select this pod,"
                 + " and have publishNotReadyAddresses: true. If the list names this instance by another address, set that as"
-                + " its address. Then restart the instance");
+                + " its address. Then restart the instance" + nameOfTheList());
+    }
+
+    private String nameOfTheList() {
+        List<String> names = settings.discovery().serviceNames();
+        return names.isEmpty() ? "" : ". The list is that of the name '" + names.get(0) + "'";
     }
 
     private String whatIsMissing() {

@@ -259,6 +259,11 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
                 records.machines().files());
     }
 
+    @Override
+    public boolean waitsForSilentAddress() {
+        return records.reports().waitsForSilentAddress();
+    }
+
     /** The status of the member, with the alarms of the search. */
     RaftStatus raftStatus() {
         LocalNode<C, R> member = tenure.member();

@@ -29,6 +29,7 @@ final class Reports {
     private final Instance instance;
     private final Listing listing;
     private volatile List<DiscoveryStatus.Wait> waits = List.of();
+    private volatile boolean waitsForSilence;
     private volatile @Nullable Alarm waiting;
     private volatile @Nullable Meeting meeting;
     private Optional<Alarm> loggedOfList = Optional.empty();
@@ -44,7 +45,7 @@ final class Reports {
      * The instance has no group.
      *
      * @param own what the instance itself waits for, as a sentence; empty: nothing
-     * @param isExpected whether the wait is part of every start
+     * @param isExpected whether the wait is part of every start. Only the wait for a silent address after the settle time is not
      */
     void waits(String id, String own, List<DiscoveryStatus.Wait> addresses, boolean isExpected) {
         List<String> sentences = new ArrayList<>(List.of("has no group."));
@@ -65,11 +66,13 @@ final class Reports {
         }
         waits = List.copyOf(addresses);
         waiting = now;
+        waitsForSilence = !isExpected;
     }
 
     void waitsNoLonger() {
         waits = List.of();
         waiting = null;
+        waitsForSilence = false;
     }
 
     /** After each look-up. */
@@ -101,6 +104,10 @@ final class Reports {
 
     List<DiscoveryStatus.Wait> waitsFor() {
         return waits;
+    }
+
+    boolean waitsForSilentAddress() {
+        return waitsForSilence;
     }
 
     List<Alarm> alarms() {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Exceptions;
@@ -29,9 +30,7 @@ public final class NodeCrew {
     /** How long that may go unnoticed if the task hangs. */
     static final long MOST_PATIENCE_MILLIS = 20;
 
-    static {
-        Schedulers.registerNonBlockingThreadPredicate(NodeCrew::mustNotBlock);
-    }
+    private static final boolean IS_KNOWN_TO_REACTOR = tellReactor();
 
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger duties = new AtomicInteger();
@@ -43,6 +42,24 @@ public final class NodeCrew {
     NodeCrew(String name, Scheduler timers) {
         this.timers = timers;
         threads = List.of(new CrewThread(name + "-1"), new CrewThread(name + "-2"));
+    }
+
+    /** Early releases of Reactor 3.6 lack the method, and judge a thread by its class alone. */
+    private static boolean tellReactor() {
+        try {
+            Predicate<Thread> predicate = NodeCrew::mustNotBlock;
+            Schedulers.class
+                    .getMethod("registerNonBlockingThreadPredicate", Predicate.class)
+                    .invoke(null, predicate);
+            return true;
+        } catch (ReflectiveOperationException olderReactor) {
+            return false;
+        }
+    }
+
+    /** Whether Reactor can tell the duties of one thread apart. If not, each duty needs a thread of its own. */
+    static boolean isSupported() {
+        return IS_KNOWN_TO_REACTOR;
     }
 
     /** Whether this thread does what must not block. */

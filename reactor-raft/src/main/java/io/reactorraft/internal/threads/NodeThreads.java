@@ -40,7 +40,7 @@ public record NodeThreads(
             String id, @Nullable Scheduler signals, Transport transport, boolean needsOneThread) {
         Scheduler apply;
         Scheduler tell;
-        if (signals == null && !needsOneThread) {
+        if (signals == null && !needsOneThread && NodeCrew.isSupported()) {
             NodeCrew crew = new NodeCrew("raft-work-" + id, Schedulers.parallel());
             apply = crew.duty(true);
             tell = crew.duty(false);

@@ -3,7 +3,9 @@ package io.reactorraft.internal.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.internal.standalone.NoTransport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
@@ -109,14 +111,20 @@ class NodeCrewTest {
         }
     }
 
+    /** A node has a crew only if the version of Reactor can tell the duties apart. */
     @Test
     void reactorRefusesToBlockForSubscribersOnly() {
+        NodeThreads node = NodeThreads.real("n1", null, new NoTransport(), false);
         Mono<Boolean> refuses = Mono.fromCallable(Schedulers::isInNonBlockingThread);
-        for (Scheduler duty : new Scheduler[] {apply, signals, apply}) {
-            StepVerifier.create(refuses.subscribeOn(duty))
-                    .expectNext(duty == signals)
-                    .expectComplete()
-                    .verify(LIMIT);
+        try {
+            for (Scheduler duty : List.of(node.apply(), node.signals(), node.apply())) {
+                StepVerifier.create(refuses.subscribeOn(duty))
+                        .expectNext(duty == node.signals())
+                        .expectComplete()
+                        .verify(LIMIT);
+            }
+        } finally {
+            node.owned().dispose();
         }
     }
 

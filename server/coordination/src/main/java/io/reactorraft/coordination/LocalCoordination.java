@@ -3,6 +3,7 @@ package io.reactorraft.coordination;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.backend.OnBackend;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,7 +12,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /** The coordination as one process sees it: its session, and all that asks for something. */
-final class LocalCoordination implements Coordination {
+final class LocalCoordination implements Coordination, OnBackend {
     /** Time without a heartbeat until a process counts as gone, unless the application sets another. */
     static final Duration SESSION_TIME = Duration.ofSeconds(15);
 

@@ -6,13 +6,17 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.spi.Tracing;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
 
 /** A node of which the coordination is a part. */
 final class PartGroup implements Group {
+    private static final Context OWN_WRITE = Context.of(Tracing.BEGINS_NO_TRACE, true);
+
     private final RaftNode<?, ?> node;
     private final RaftPart<CoordinationState, Command, Result> part;
     private final RulesGate gate;
@@ -21,7 +25,8 @@ final class PartGroup implements Group {
     PartGroup(RaftNode<?, ?> node) {
         this.node = node;
         this.part = node.part(CoordinationState.class);
-        this.gate = new RulesGate(command -> part.propose(command).map(Applied::result));
+        this.gate = new RulesGate(
+                command -> part.propose(command).map(Applied::result).contextWrite(OWN_WRITE));
     }
 
     @Override

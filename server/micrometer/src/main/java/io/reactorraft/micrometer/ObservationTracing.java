@@ -1,5 +1,6 @@
 package io.reactorraft.micrometer;
 
+import io.micrometer.observation.NullObservation;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
@@ -27,6 +28,9 @@ public final class ObservationTracing implements Tracing {
     /** Of {@code ObservationThreadLocalAccessor}, which needs a library of its own to be loaded. */
     private static final String PARENT = "micrometer.observation";
 
+    /** Tells the leader not to begin the trace either. An empty carrier cannot: observations without a tracer have one, too. */
+    private static final Map<String, String> UNOBSERVED = Map.of("raft-observed", "0");
+
     private final ObservationRegistry registry;
 
     /** Observes with this registry. */
@@ -36,6 +40,9 @@ public final class ObservationTracing implements Tracing {
 
     @Override
     public Span proposal(String groupId, ContextView context) {
+        if (context.hasKey(BEGINS_NO_TRACE) && !hasParent(context)) {
+            return new Unobserved(UNOBSERVED);
+        }
         Map<String, String> carrier = new HashMap<>();
         SenderContext<Map<String, String>> sender =
                 new SenderContext<>((into, key, value) -> carrier.put(key, value), Kind.CLIENT);
@@ -48,8 +55,18 @@ public final class ObservationTracing implements Tracing {
         return begin(proposal, groupId, carrier);
     }
 
+    private boolean hasParent(ContextView context) {
+        Object parent = context.getOrDefault(PARENT, registry.getCurrentObservation());
+        return parent instanceof Observation observation
+                && !observation.isNoop()
+                && !(parent instanceof NullObservation);
+    }
+
     @Override
     public Span forwarded(String groupId, Map<String, String> carrier) {
+        if (carrier.equals(UNOBSERVED)) {
+            return Span.NONE;
+        }
         ReceiverContext<Map<String, String>> receiver = new ReceiverContext<>(Map::get, Kind.SERVER);
         receiver.setCarrier(carrier);
         Observation forwarded = Observation.createNotStarted("raft.proposal.forwarded", () -> receiver, registry)
@@ -103,5 +120,16 @@ public final class ObservationTracing implements Tracing {
             return "stopped";
         }
         return "failed";
+    }
+
+    private record Unobserved(Map<String, String> carrier) implements Span {
+        @Override
+        public void applied(long term, long index) {}
+
+        @Override
+        public void failed(Throwable failure) {}
+
+        @Override
+        public void cancelled() {}
     }
 }

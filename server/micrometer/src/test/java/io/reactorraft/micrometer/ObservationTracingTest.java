@@ -17,6 +17,7 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
+import io.reactorraft.spi.Tracing;
 import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.testkit.InMemoryNetwork;
 import io.reactorraft.testkit.InMemorySnapshotStore;
@@ -235,5 +236,19 @@ class ObservationTracingTest {
             return snapshot.doOnNext(buffer -> value = Codec.int64().decode(buffer))
                     .then();
         }
+    }
+
+    @Test
+    void aWriteOfALibraryJoinsATraceAndBeginsNone() {
+        startThree();
+        Mono<?> own = follower()
+                .propose(5L)
+                .retryWhen(Retry.fixedDelay(ROUNDS, Duration.ofMillis(50)))
+                .contextWrite(context -> context.put(Tracing.BEGINS_NO_TRACE, true));
+        own.block(SOON);
+        assertThat(ended).isEmpty();
+        own.contextWrite(context -> context.put("micrometer.observation", parent("trace-2")))
+                .block(SOON);
+        assertThat(ended).extracting(Ended::trace).containsOnly("trace-2");
     }
 }

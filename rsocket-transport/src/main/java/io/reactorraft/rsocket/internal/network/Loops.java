@@ -6,10 +6,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.HostsFileEntriesProvider;
 import io.reactorraft.rsocket.internal.frames.Purpose;
-import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -64,7 +61,6 @@ public final class Loops {
         names = resolver(hosts);
         TcpClient client = TcpClient.newConnection()
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()))
-                .resolvedAddressesSelector((config, addresses) -> shuffled(addresses))
                 .resolver(names);
         ioClient = client.runOn(io, preferNative);
         snapshotClient = client.runOn(snapshots, preferNative);
@@ -75,6 +71,8 @@ public final class Loops {
         return Objects.requireNonNull(TcpClient.newConnection()
                 .resolver(names -> names.runOn(io, preferNative)
                         .hostsFileEntriesResolver(hosts)
+                        // An address that does not answer must not be the first one at every dial.
+                        .roundRobinSelection(true)
                         .cacheMaxTimeToLive(NAMES_TTL)
                         .cacheNegativeTimeToLive(Duration.ZERO))
                 .configuration()
@@ -87,13 +85,6 @@ public final class Loops {
      */
     public static boolean prefersNative(boolean ioUring, ClassLoader classes) {
         return ioUring || IO_URING.stream().allMatch(name -> classes.getResource(name) == null);
-    }
-
-    /** A name may have an address that does not answer. It must not be the first one at every dial. */
-    private static List<? extends SocketAddress> shuffled(List<? extends SocketAddress> addresses) {
-        List<? extends SocketAddress> shuffled = new ArrayList<>(addresses);
-        Collections.shuffle(shuffled);
-        return shuffled;
     }
 
     /** Where Reactor Netty looks for native transports. */
