@@ -28,6 +28,8 @@
   </scm>
 
   <modules>
+    <module>reactor-raft/libraries</module>
+    <module>reactor-raft/protobuf</module>
     <module>reactor-raft</module>
     <module>rsocket-transport</module>
     <module>wal</module>
@@ -66,15 +68,13 @@
     <owner.developer.name/>
     <owner.signing.key/>
 
-    <!-- What we ship with. One place for every version. -->
+    <!-- What raft-server ships with. The libraries ask for older versions: see reactor-raft/libraries/pom.xml. -->
     <reactor-bom.version>2025.0.9</reactor-bom.version>
-    <!-- As in the BOM. Modules on Spring Boot set their own. -->
-    <reactor-netty.version>1.3.9</reactor-netty.version>
     <netty.version>4.2.22.Final</netty.version>
     <rsocket.version>1.1.5</rsocket.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- Generated code runs on its own runtime version and later ones; Boot 4.1 still brings 4.35. -->
-    <protoc.version>4.33.5</protoc.version>
+    <!-- Code that 3.25 generates runs on protobuf-java 3.25 and 4. -->
+    <protoc.version>3.25.0</protoc.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <!-- As Chronicle has it. -->
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
@@ -85,7 +85,8 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <micrometer.version>1.17.2</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jspecify.version>1.0.1</jspecify.version>
+    <!-- Spring Boot 3.3 manages this version, which has the same annotations as 1.0. -->
+    <jspecify.version>0.3.0</jspecify.version>
 
     <!-- What we test with. -->
     <junit.version>6.0.3</junit.version>
@@ -141,16 +142,6 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.projectreactor.netty</groupId>
-        <artifactId>reactor-netty-core</artifactId>
-        <version>${reactor-netty.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.projectreactor.netty</groupId>
-        <artifactId>reactor-netty-http</artifactId>
-        <version>${reactor-netty.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
@@ -174,6 +165,11 @@
       <dependency>
         <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-protobuf</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -235,11 +231,6 @@
         <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-spring-boot-starter-test</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-core</artifactId>
-        <version>${micrometer.version}</version>
       </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
@@ -313,6 +304,10 @@
             <artifactId>commons-cli</artifactId>
           </exclusion>
           <exclusion>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+          </exclusion>
+          <exclusion>
             <groupId>org.jetbrains</groupId>
             <artifactId>annotations</artifactId>
           </exclusion>
@@ -335,6 +330,10 @@
           <exclusion>
             <groupId>net.java.dev.jna</groupId>
             <artifactId>jna-platform</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
           </exclusion>
           <exclusion>
             <groupId>org.jetbrains</groupId>
@@ -620,6 +619,8 @@
               <includes>
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
+                <include>benchmark/*.java</include>
+                <include>tests/consumers/**/*.java</include>
               </includes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
@@ -644,6 +645,8 @@
             <sourceDirectories>
               <sourceDirectory>${project.build.sourceDirectory}</sourceDirectory>
             </sourceDirectories>
+            <!-- The folder of the licence is a resource, and holds what other modules are building. -->
+            <includeResources>false</includeResources>
             <consoleOutput>true</consoleOutput>
             <failsOnError>true</failsOnError>
             <violationSeverity>warning</violationSeverity>

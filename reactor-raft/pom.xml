@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-parent</artifactId>
+    <artifactId>reactor-raft-libraries-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>libraries/pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft</artifactId>
   <name>Reactor Raft</name>
@@ -24,8 +24,8 @@
       <artifactId>reactor-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-protobuf</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -74,6 +74,7 @@
                   <includes>
                     <include>io.projectreactor:reactor-core</include>
                     <include>org.reactivestreams:reactive-streams</include>
+                    <include>io.reactorraft:reactor-raft-protobuf</include>
                     <include>com.google.protobuf:protobuf-java</include>
                     <include>org.slf4j:slf4j-api</include>
                     <include>org.jspecify:jspecify</include>

@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-parent</artifactId>
+    <artifactId>reactor-raft-libraries-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../reactor-raft/libraries/pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-rsocket</artifactId>
   <name>Reactor Raft: RSocket transport</name>

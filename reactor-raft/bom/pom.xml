@@ -30,6 +30,11 @@
       </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-protobuf</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-rsocket</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-parent</artifactId>
+    <artifactId>reactor-raft-libraries-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../libraries/pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-embedded</artifactId>
   <name>Reactor Raft: embedded</name>
@@ -18,6 +18,11 @@
   </properties>
 
   <dependencies>
+    <!-- Maven takes the nearest version, and ours should not lose to an old one deep in another library. -->
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-protobuf</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft</artifactId>

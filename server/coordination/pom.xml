@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-parent</artifactId>
+    <artifactId>reactor-raft-libraries-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../reactor-raft/libraries/pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-coordination</artifactId>
   <name>Reactor Raft: coordination</name>
@@ -21,6 +21,11 @@
   </properties>
 
   <dependencies>
+    <!-- Maven takes the nearest version, and ours should not lose to an old one deep in another library. -->
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-protobuf</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft</artifactId>

@@ -14,6 +14,7 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.server</module.name>
+    <jspecify.version>1.0.1</jspecify.version>
     <!-- Most of these tests wait for something most of their time: three classes wait at once, each in a JVM of its own. -->
     <forkCount>3</forkCount>
     <!-- BlockHound adds to classes of the JDK. -->

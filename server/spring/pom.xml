@@ -13,11 +13,11 @@
   <description>The versions that the modules on Spring Boot are built with</description>
 
   <properties>
+    <!-- The modules with code are built with the oldest. The starters and the examples are tested with the newest. -->
+    <spring-boot.oldest>3.2.0</spring-boot.oldest>
     <spring-boot.version>4.2.0</spring-boot.version>
-    <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has. -->
+    <!-- The root POM names it itself, and would win over Spring Boot. So it is set to what Spring Boot has. -->
     <logback.version>1.6.6</logback.version>
-    <reactor-netty.version>1.4.0</reactor-netty.version>
-    <micrometer.version>1.18.0</micrometer.version>
   </properties>
 
   <dependencyManagement>

@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.reactorraft</groupId>
-    <artifactId>reactor-raft-parent</artifactId>
+    <artifactId>reactor-raft-libraries-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../reactor-raft/libraries/pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-testkit</artifactId>
   <name>Reactor Raft: test kit</name>
@@ -14,6 +14,9 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.testkit</module.name>
+    <!-- Users get these two with the kit, so they are those of the oldest Spring Boot. -->
+    <junit.version>5.10.1</junit.version>
+    <assertj.version>3.24.2</assertj.version>
     <!-- Its tests compute, each on one thread: two classes run at once, each in a JVM of its own. -->
     <forkCount>2</forkCount>
   </properties>

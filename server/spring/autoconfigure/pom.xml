@@ -14,21 +14,28 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.spring.boot.autoconfigure</module.name>
-    <!-- The oldest that it works with. The starter and the examples are built and tested with the newest. -->
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <!-- The house's own version of one half of Logback would stand beside that of Spring Boot. -->
-    <logback.version>1.5.34</logback.version>
-    <!-- Spring Boot 3.5 uses Netty 4.1. -->
-    <reactor-netty.version>1.2.18</reactor-netty.version>
-    <!-- That of Spring Boot 3.5, whose other Micrometer modules stand beside it. -->
-    <micrometer.version>1.15.12</micrometer.version>
-    <spring-boot-4.version>4.1.3</spring-boot-4.version>
-    <jackson-3.version>3.1.10</jackson-3.version>
+    <spring-boot.version>${spring-boot.oldest}</spring-boot.version>
+    <logback.version>1.4.11</logback.version>
+    <protobuf.version>${protoc.version}</protobuf.version>
+    <rsocket.version>1.1.3</rsocket.version>
+    <spring-boot-4.version>4.0.0</spring-boot-4.version>
+    <jackson-3.version>3.0.2</jackson-3.version>
     <!-- Spring remembers class loaders softly; LifecycleTest looks for those that are held for good. -->
     <surefire.jvm.flags>-XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
     <!-- Its tests mostly wait: three classes run at once, each in a JVM of its own. -->
     <forkCount>3</forkCount>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <!-- Jackson 3 needs these annotations, and Jackson 2 works with them. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>2.20</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -86,7 +93,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
-      <version>7.10.1</version>
+      <version>5.0.0</version>
       <optional>true</optional>
       <exclusions>
         <exclusion>
@@ -94,6 +101,19 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- The annotations of Spring 6.1 refer to these, and the compiler warns without them. -->
+    <dependency>
+      <groupId>com.google.code.findbugs</groupId>
+      <artifactId>jsr305</artifactId>
+      <version>3.0.2</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- Tells the starter that a context is that of a test. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- Mocks in the place of beans need no proxy. -->
     <dependency>
@@ -233,6 +253,13 @@
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
+              <!-- Earlier versions do not read the descriptions of records. -->
+              <version>3.5.16</version>
+            </path>
+            <!-- Writes the conditions into one file, so that a start skips configurations without reading their classes. -->
+            <path>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>spring-boot-autoconfigure-processor</artifactId>
               <version>${spring-boot.version}</version>
             </path>
           </annotationProcessorPaths>

@@ -42,11 +42,10 @@ final class Jackson2Format {
 
     /** Names are null for those that the class has. */
     static ObjectMapper mapper(@Nullable PropertyNamingStrategy names) {
-        return JsonMapper.builder()
+        return Jackson2FieldNames.applyTo(JsonMapper.builder())
                 .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
                 .disable(MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
                 .enable(MapperFeature.USE_STD_BEAN_NAMING)
-                .enable(MapperFeature.FIX_FIELD_NAME_UPPER_CASE_PREFIX)
                 .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)

@@ -52,7 +52,7 @@ final class Jackson3Format {
 
     /** Names are null for those that the class has. */
     static JsonMapper mapper(@Nullable PropertyNamingStrategy names) {
-        return JsonMapper.builderWithJackson2Defaults()
+        return Jackson3Dates.applyTo(JsonMapper.builderWithJackson2Defaults())
                 .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
                 .disable(MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
                 .enable(MapperFeature.DETECT_PARAMETER_NAMES)

@@ -3,6 +3,7 @@ package io.reactorraft.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -63,6 +64,32 @@ class JsonCodecsTest {
         }
     }
 
+    /** A getter is named after its field only if that is stored, and has a capital among its first two letters. */
+    public static class Capitals {
+        private final boolean aFlag = true;
+        private final int id = 1;
+        private final transient int xCache = 2;
+
+        @JsonIgnore
+        private final int xSecret = 3;
+
+        public boolean isAFlag() {
+            return aFlag;
+        }
+
+        public int getID() {
+            return id;
+        }
+
+        public int getXCache() {
+            return xCache;
+        }
+
+        public int getXSecret() {
+            return xSecret;
+        }
+    }
+
     public static class Lossy {
         private int ordered;
 
@@ -117,6 +144,9 @@ class JsonCodecsTest {
                 .isEqualTo("{\"at\":\"2026-01-02T03:04:05.123456Z\",\"date\":\"2026-01-02T03:04:05.123+00:00\","
                         + "\"lasts\":\"PT1.5S\",\"locale\":\"de_DE\",\"month\":\"MARCH\",\"note\":\"n\","
                         + "\"price\":1.0E10,\"tags\":[\"t\"],\"year\":\"2026\"}");
+        assertThat(text(json.of(Capitals.class).encode(new Capitals())))
+                .isEqualTo("{\"ID\":1,\"XCache\":2,\"aFlag\":true}");
+
         Position position = new Position();
         position.setXPlace(4);
         assertThat(text(json.of(Position.class).encode(position))).isEqualTo("{\"xPlace\":4}");

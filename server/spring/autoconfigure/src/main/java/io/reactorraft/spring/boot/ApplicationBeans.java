@@ -3,10 +3,13 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.form.Runner;
+import io.reactorraft.spring.boot.internal.host.ContextClosing;
+import io.reactorraft.spring.boot.internal.host.Library;
 import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -20,6 +23,14 @@ import org.springframework.core.env.ConfigurableEnvironment;
 /** The beans that an application has with a node and as a client of servers: leader-only work, events, and the order of a shutdown. */
 @EnableConfigurationProperties({RaftProperties.class, RaftTuning.class, LeaderOnlyProperties.class})
 class ApplicationBeans {
+
+    /** The optional libraries are checked where they are used. */
+    @Bean
+    static BeanFactoryPostProcessor raftLibraries() {
+        return beans -> List.of(
+                        Library.REACTOR, Library.REACTOR_NETTY, Library.NETTY, Library.RSOCKET, Library.PROTOBUF)
+                .forEach(Library::require);
+    }
 
     @Bean
     static LeaderOnlyProcessor raftLeaderOnlyProcessor() {
@@ -54,7 +65,7 @@ class ApplicationBeans {
 
     @Bean
     Shutdown raftShutdown(ConfigurableApplicationContext context, RaftConfig config) {
-        return new Shutdown(context::isClosed, config.stopGrace());
+        return new Shutdown(ContextClosing.of(context), config.stopGrace());
     }
 
     @Bean

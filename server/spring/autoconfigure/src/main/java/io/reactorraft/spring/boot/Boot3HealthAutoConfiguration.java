@@ -2,9 +2,13 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.spring.boot.internal.form.Runner;
+import io.reactorraft.spring.boot.internal.monitoring.WaitingStatus;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthEndpointGroup;
+import org.springframework.boot.actuate.health.HealthEndpointGroupsPostProcessor;
 import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -27,5 +31,16 @@ public class Boot3HealthAutoConfiguration {
                     .withDetails(report.details())
                     .build();
         };
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(name = "raftWaitingStatus")
+    HealthEndpointGroupsPostProcessor raftWaitingStatus() {
+        return groups -> new WaitingStatus<>(
+                        new Status(HealthReport.Status.WAITING.name()),
+                        Status.OUT_OF_SERVICE,
+                        HealthEndpointGroup.class,
+                        HealthEndpointGroup::isMember)
+                .addTo(groups, groups.getPrimary());
     }
 }

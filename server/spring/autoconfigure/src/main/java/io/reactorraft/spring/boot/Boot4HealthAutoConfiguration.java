@@ -2,13 +2,17 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.spring.boot.internal.form.Runner;
+import io.reactorraft.spring.boot.internal.monitoring.WaitingStatus;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroup;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPostProcessor;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.annotation.Bean;
 
 /** Says in the health of a Spring Boot 4 application how the node or the client is. */
@@ -27,5 +31,16 @@ public class Boot4HealthAutoConfiguration {
                     .withDetails(report.details())
                     .build();
         };
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(name = "raftWaitingStatus")
+    HealthEndpointGroupsPostProcessor raftWaitingStatus() {
+        return groups -> new WaitingStatus<>(
+                        new Status(HealthReport.Status.WAITING.name()),
+                        Status.OUT_OF_SERVICE,
+                        HealthEndpointGroup.class,
+                        HealthEndpointGroup::isMember)
+                .addTo(groups, groups.getPrimary());
     }
 }

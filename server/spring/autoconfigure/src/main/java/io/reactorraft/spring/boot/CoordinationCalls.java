@@ -1,10 +1,12 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.CoordinationAdmin;
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.FencedLock;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.coordination.backend.OnBackend;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -25,12 +27,13 @@ import reactor.core.publisher.Mono;
  * EarlyStart} learns that a bean waits, {@link LockHolders} learns who holds a lock, and {@link LockWaits} measures the wait for it.
  */
 record CoordinationCalls(EarlyStart early, LockHolders holders, LockWaits waits) {
-    private static final Set<Class<?>> WATCHED = Set.of(FencedLock.class, Election.class, SharedMap.class, Lock.class);
+    private static final Set<Class<?>> WATCHED =
+            Set.of(FencedLock.class, Election.class, SharedMap.class, CoordinationAdmin.class, Lock.class);
 
     /** An object with the same public interfaces. */
     Object watch(Object target) {
         Class<?>[] types = ClassUtils.getAllInterfacesAsSet(target).stream()
-                .filter(type -> Modifier.isPublic(type.getModifiers()))
+                .filter(type -> Modifier.isPublic(type.getModifiers()) && type != OnBackend.class)
                 .toArray(Class<?>[]::new);
         return Proxy.newProxyInstance(
                 Coordination.class.getClassLoader(),
@@ -48,11 +51,13 @@ record CoordinationCalls(EarlyStart early, LockHolders holders, LockWaits waits)
                 default -> invoke(target, method, arguments);
             };
         }
-        Object result = target instanceof FencedLock lock && method.getName().equals("hold") && arguments != null
-                ? hold(lock, arguments[0])
-                : invoke(target, method, arguments);
-        if (result instanceof Mono<?> request && early.isNeeded()) {
-            return early.ifWaitedFor(request);
+        if (target instanceof FencedLock lock && method.getName().equals("hold") && arguments != null) {
+            Mono<Object> held = hold(lock, arguments[0]); // waits for a group by itself, or has a limit of its own
+            return early.isNeeded() ? early.ifWaitedFor(held) : held;
+        }
+        Object result = invoke(target, method, arguments);
+        if (result instanceof Mono<?> request) {
+            return early.afterFirstGroup(request);
         }
         if (result instanceof Flux<?> stream && early.isNeeded()) {
             return early.ifBlockedOn(stream);
@@ -80,7 +85,7 @@ record CoordinationCalls(EarlyStart early, LockHolders holders, LockWaits waits)
     }
 
     private @Nullable Object lockEarly(Object lock, Method method, Object @Nullable [] arguments) throws Throwable {
-        Disposable watch = early.expectWait(true);
+        Disposable watch = early.callerWaits();
         try {
             awaitGroup(method.getName());
             return invoke(lock, method, arguments);

@@ -1,6 +1,6 @@
 package io.reactorraft.spring.boot;
 
-import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.backend.OnBackend;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
@@ -12,12 +12,8 @@ final class CoordinationProcessor implements BeanPostProcessor {
         this.calls = calls;
     }
 
-    /** A mock, or a class of the application, may be injected by its own type, and stays as it is. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        boolean isOfTheLibrary = bean instanceof Coordination
-                && bean.getClass().getPackageName().equals(Coordination.class.getPackageName())
-                && !bean.getClass().getName().contains("$");
-        return isOfTheLibrary ? calls.getObject().watch(bean) : bean;
+        return bean instanceof OnBackend ? calls.getObject().watch(bean) : bean;
     }
 }

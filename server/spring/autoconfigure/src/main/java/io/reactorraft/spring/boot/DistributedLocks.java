@@ -11,7 +11,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
 
 /**
- * Makes a lock a {@code DistributedLock} of Spring Integration 7. This module is compiled with 6.5, which lacks that interface, hence the
+ * Makes a lock a {@code DistributedLock} of Spring Integration 7. This module is compiled with 6, which lacks that interface, hence the
  * proxy.
  *
  * <p>The time to live is ignored. It frees the lock of a dead holder, which the session does here; and a holder that lives keeps its lock.

@@ -6,11 +6,10 @@ import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.springframework.integration.support.locks.LockRegistry;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Gives Spring Integration the locks of the group. They need no renewal, and last while their thread wants them and this process is in
- * touch with the group. Compiled with Spring Integration 6.5, it also works with 7, whose interface has type parameters.
+ * touch with the group. Compiled with Spring Integration 6, it also works with 7, whose interface has type parameters.
  */
 final class GroupLockRegistry implements LockRegistry {
     /** Keeps these locks apart from those that the application takes itself. */
@@ -20,9 +19,9 @@ final class GroupLockRegistry implements LockRegistry {
 
     private final Supplier<Coordination> coordination;
 
-    /** The coordination is asked for when the first lock is wanted. */
+    /** The coordination is asked for whenever a lock is wanted. */
     GroupLockRegistry(Supplier<Coordination> coordination) {
-        this.coordination = SingletonSupplier.of(coordination);
+        this.coordination = coordination;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
 import java.lang.reflect.InvocationTargetException;
@@ -10,7 +11,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Fits the node into the life of the application. A bean may wait for {@code ready()} while it is made. The node's streams of leadership,
+ * Fits the node into the life of the application. A bean may wait for {@code ready()}, a write or a read while it is made. The node's streams of leadership,
  * and its leader-only work, end when a shutdown begins.
  */
 record InjectedNode(LeadershipStreams streams, EarlyStart early) {
@@ -34,6 +35,11 @@ record InjectedNode(LeadershipStreams streams, EarlyStart early) {
                 case "leadership" -> streams.untilTheEnd((Flux<Leadership>) result);
                 case "whileLeader" -> ((Flux<?>) result).takeUntilOther(streams.ended());
                 case "ready" -> early.ifBlockedOn(((Mono<Void>) result).flux()).then();
+                case "propose", "session", "read", "readIndex" ->
+                    arguments != null && arguments[0] == Consistency.STALE
+                            ? result
+                            : early.afterFirstGroup((Mono<?>) result);
+                case "proposeAll" -> early.afterFirstGroup((Flux<?>) result);
                 default -> result;
             };
         } catch (InvocationTargetException failed) {

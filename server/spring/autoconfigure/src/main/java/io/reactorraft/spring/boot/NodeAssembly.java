@@ -3,14 +3,12 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
+import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveredNode;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,12 +19,6 @@ import org.springframework.util.StringUtils;
 final class NodeAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
     private static final String PREFIX = "reactor-raft.";
-
-    /** The messages of the builder name the setting that it refuses, for instance {@code members(...)} or {@code clusterId}. */
-    private static final Pattern REFUSED =
-            Pattern.compile("\\b(clusterId|groupId|members|address|listen|dataDir|join)\\b");
-
-    private static final Pattern LOSS = Pattern.compile("(.+?)\\. Accept that with stateMayBeLost\\(\\).*");
 
     private final RaftProperties properties;
     private final Environment environment;
@@ -60,9 +52,15 @@ final class NodeAssembly {
     }
 
     RaftNodeBuilder<?, ?> standalone(@Nullable StateMachine<?, ?> stateMachine) {
-        LOG.warn(
-                "{} is true: this instance is a group of one, and keeps its state in memory. Every instance with this property leads",
-                Form.STANDALONE_PROPERTY);
+        if (Exclusions.isSet(environment, Form.STANDALONE_PROPERTY)) {
+            LOG.warn(
+                    "{} is true: this instance is a group of one, and keeps its state in memory. Every instance with this property leads",
+                    Form.STANDALONE_PROPERTY);
+        } else {
+            LOG.warn(
+                    "This test runs as a group of one, as with {}=true, since no discovery lists this machine. Set that property to false for a test that has to search",
+                    Form.STANDALONE_PROPERTY);
+        }
         return stateMachine == null ? RaftNode.standalone() : RaftNode.standalone(stateMachine);
     }
 
@@ -73,7 +71,7 @@ final class NodeAssembly {
         customizers.forEach(customizer -> customizer.customize(builder));
         try {
             return builder.build();
-        } catch (IllegalArgumentException refused) {
+        } catch (SettingRefusedException refused) {
             throw explained(refused);
         }
     }
@@ -119,30 +117,20 @@ final class NodeAssembly {
         }
     }
 
-    private static RuntimeException explained(IllegalArgumentException refused) {
-        String message = String.valueOf(refused.getMessage());
-        Matcher loss = LOSS.matcher(message);
-        if (loss.matches()) {
+    private static RuntimeException explained(SettingRefusedException refused) {
+        if (refused.setting().equals("stateMayBeLost")) {
             return new InvalidRaftPropertyException(
                     DiscoveredNode.ACCEPT_LOSS,
-                    "is not true: " + loss.group(1),
+                    "is not true: " + refused.reason(),
                     "Set " + DiscoveredNode.ACCEPT_LOSS + "=true if the application can fill that state again."
                             + " Otherwise give each instance a volume, and use reactor-raft.dns.service or reactor-raft.members.",
                     refused);
         }
-        Matcher name = REFUSED.matcher(message);
-        // No property is to blame if a customizer has called what only fixed members have.
-        return name.find() && !message.contains("is for groups with fixed members")
-                ? refused(PREFIX + propertyName(name.group()), refused)
-                : refused;
+        return refused(PREFIX + NodeConfig.propertyName(refused.setting()), refused);
     }
 
     private static InvalidRaftPropertyException refused(String property, IllegalArgumentException refused) {
         return new InvalidRaftPropertyException(
                 property, String.valueOf(refused.getMessage()), "Correct " + property + ".", refused);
-    }
-
-    private static String propertyName(String setter) {
-        return setter.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
     }
 }

@@ -1,9 +1,8 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.RaftConfig;
+import io.reactorraft.spi.SettingRefusedException;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -18,7 +17,6 @@ import org.springframework.core.env.PropertySources;
 /** Turns {@code reactor-raft.tuning.*} into a {@link RaftConfig}, and names the property that it refuses. */
 final class NodeConfig {
     private static final String PREFIX = "reactor-raft.tuning.";
-    private static final Pattern FIELD = Pattern.compile("^([a-z]+(?:[A-Z][a-z]+)+)\\b");
 
     private static final ConfigurationPropertyName TUNING = ConfigurationPropertyName.of("reactor-raft.tuning");
 
@@ -45,12 +43,13 @@ final class NodeConfig {
     static RaftConfig of(RaftTuning tuning) {
         try {
             return sizes(times(RaftConfig.defaults(), tuning), tuning);
-        } catch (IllegalArgumentException refused) {
-            String rule = String.valueOf(refused.getMessage());
-            Matcher field = FIELD.matcher(rule);
-            String property = field.find() ? PREFIX + propertyName(field.group(1)) : PREFIX + "*";
+        } catch (SettingRefusedException refused) {
+            String property = PREFIX + propertyName(refused.setting());
             throw new InvalidRaftPropertyException(
-                    property, rule, "Change " + property + ", or remove it to use the default.", refused);
+                    property,
+                    String.valueOf(refused.getMessage()),
+                    "Change " + property + ", or remove it to use the default.",
+                    refused);
         }
     }
 

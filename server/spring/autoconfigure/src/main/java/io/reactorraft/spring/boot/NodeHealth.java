@@ -49,7 +49,10 @@ final class NodeHealth {
         if (ended != null || isHalted(status)) {
             return new HealthReport(Status.DOWN, details);
         }
-        return new HealthReport(missing == null ? Status.UP : Status.OUT_OF_SERVICE, details);
+        if (missing == null) {
+            return new HealthReport(Status.UP, details);
+        }
+        return new HealthReport(runner.isGroupComing() ? Status.WAITING : Status.OUT_OF_SERVICE, details);
     }
 
     private @Nullable String missing(RaftStatus status) {

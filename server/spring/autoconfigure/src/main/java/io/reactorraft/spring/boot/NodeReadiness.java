@@ -10,7 +10,10 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 
 /**
@@ -20,7 +23,7 @@ import org.springframework.core.Ordered;
  * <p>If the application has a runner that uses the node, this waits for the group as well. At the first start of all members it is there
  * only with the last of them, and the runner would fail until then.
  */
-final class NodeReadiness implements ApplicationRunner, Ordered {
+final class NodeReadiness implements ApplicationRunner, ApplicationListener<AvailabilityChangeEvent<?>>, Ordered {
     private static final Logger LOG = LoggerFactory.getLogger(NodeReadiness.class);
 
     /** {@code SpringApplication} adds this bean to the contexts that it runs. It calls the runners of these contexts alone. */
@@ -46,9 +49,19 @@ final class NodeReadiness implements ApplicationRunner, Ordered {
         Set<String> users = new HashSet<>();
         Stream.of(beans.getBeanNamesForType(RaftNode.class, true, false)).forEach(name -> addUsers(name, users));
         users.stream().filter(this::isRunner).findFirst().ifPresent(name -> {
-            LOG.info("Waits for a leader of the group, because the runner '{}' uses the node", name);
-            runner.awaitGroup();
+            LOG.info(
+                    "Waits for a leader of the group, because the runner '{}' uses the node. The application is not ready meanwhile",
+                    name);
+            runner.firstGroup().forRunners().block();
         });
+    }
+
+    /** Comes after the runners, and after the listeners of {@code ApplicationReadyEvent}. */
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
+        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+            runner.firstGroup().applicationIsReady();
+        }
     }
 
     /** All beans that have the bean injected, directly or by way of others. */

@@ -4,6 +4,8 @@ import io.reactorraft.Ending;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
+import io.reactorraft.spring.boot.internal.discovery.GroupOutlook;
+import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.spring.boot.internal.form.KeepAlive;
 import io.reactorraft.spring.boot.internal.form.Runner;
@@ -35,6 +37,8 @@ final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
     private final KeepAlive keepAlive = new KeepAlive();
     private final Timeouts timeouts;
     private final Shutdown shutdown;
+    private final FirstGroup firstGroup;
+    private final @Nullable GroupOutlook outlook;
     private final Consumer<@Nullable Throwable> endedByItself;
     private @Nullable Mono<Void> opened;
     private volatile boolean hasOpened;
@@ -59,9 +63,15 @@ final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
     /**
      * A node that is not opened yet.
      *
+     * @param outlook null: the node has no discovery
      * @param endedByItself is called on a thread of the node's, with what it failed with; null: it was removed from its group
      */
-    NodeRunner(RaftNode<?, ?> node, Timeouts timeouts, Shutdown shutdown, Consumer<@Nullable Throwable> endedByItself) {
+    NodeRunner(
+            RaftNode<?, ?> node,
+            Timeouts timeouts,
+            Shutdown shutdown,
+            @Nullable GroupOutlook outlook,
+            Consumer<@Nullable Throwable> endedByItself) {
         if (node.status() == null) { // that of a mock
             throw new InvalidRaftPropertyException(
                     "reactor-raft.enabled",
@@ -73,6 +83,8 @@ final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
         this.node = node;
         this.timeouts = timeouts;
         this.shutdown = shutdown;
+        this.firstGroup = new FirstGroup(node, timeouts.start());
+        this.outlook = outlook;
         this.endedByItself = endedByItself;
     }
 
@@ -91,7 +103,13 @@ final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
             if (timeouts.keepsAlive()) {
                 keepAlive.begin();
             }
-            asLibrary(() -> begun.subscribe(nothing -> {}, error -> {})); // awaitOpened tells of the error
+            asLibrary(() -> {
+                begun.subscribe(nothing -> {}, error -> {}); // awaitOpened tells of the error
+                firstGroup.begin(shutdown.stopping());
+                if (outlook != null) {
+                    outlook.follow(node.leadership());
+                }
+            });
             return begun;
         }
         return result;
@@ -112,7 +130,8 @@ final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
         return new InvalidRaftPropertyException(
                 "reactor-raft.start-timeout",
                 "a bean has waited for the group for " + timeouts.start() + " while it was made: " + reason,
-                "Start the other members at the same time, or let the bean wait after the start, in an ApplicationRunner.",
+                "Start the other members at the same time, or let the bean wait after the start, in an ApplicationRunner."
+                        + " On a laptop, set " + Form.STANDALONE_PROPERTY + "=true.",
                 null);
     }
 
@@ -191,9 +210,14 @@ final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
                 "Remove that cause. If the state takes longer to copy, or reactor-raft.discovery.settle is longer, give the start more time.");
     }
 
-    /** Waits until a leader is known, as long as the start may take. Then the caller goes on, and learns what is missing. */
-    void awaitGroup() {
-        node.ready().timeout(timeouts.start(), Mono.empty()).onErrorComplete().block();
+    FirstGroup firstGroup() {
+        return firstGroup;
+    }
+
+    /** Whether an instance that lacks a leader will get one by itself. */
+    boolean isGroupComing() {
+        return outlook != null
+                && outlook.isGroupComing(node.selfManaged().orElseThrow().status());
     }
 
     private void ended(Ending ending) {

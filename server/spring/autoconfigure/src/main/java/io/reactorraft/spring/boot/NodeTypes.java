@@ -2,11 +2,14 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
+import java.util.Set;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.type.MethodMetadata;
 
 /**
  * Gives the definition of the node the types of the state machine's commands and results. The method that makes the node
@@ -15,14 +18,17 @@ import org.springframework.core.ResolvableType;
 final class NodeTypes implements BeanFactoryPostProcessor {
     static final String NODE = "raftNode";
 
-    /** The package of our configurations, and of those for tests. A node of the application's own has its types already. */
-    private static final String OURS = "io.reactorraft.spring.";
+    /** A node of the application's own has its types already. */
+    private static final Set<String> OURS = Set.of(
+            "io.reactorraft.spring.boot.RaftAutoConfiguration", "io.reactorraft.spring.test.TestRaftAutoConfiguration");
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         for (String name : beans.getBeanNamesForType(RaftNode.class, true, false)) {
             BeanDefinition node = beans.containsBeanDefinition(name) ? beans.getBeanDefinition(name) : null;
-            if (node != null && String.valueOf(node.getFactoryBeanName()).startsWith(OURS)) {
+            MethodMetadata factory =
+                    node instanceof AnnotatedBeanDefinition annotated ? annotated.getFactoryMethodMetadata() : null;
+            if (node != null && factory != null && OURS.contains(factory.getDeclaringClassName())) {
                 giveTypes(node, beans);
             }
         }
@@ -34,6 +40,7 @@ final class NodeTypes implements BeanFactoryPostProcessor {
             ResolvableType type = machines.length == 0
                     ? ResolvableType.forClassWithGenerics(RaftNode.class, Void.class, Void.class)
                     : nodeOf(stateMachine(beans, machines[0]));
+
             if (!type.hasUnresolvableGenerics()) {
                 definition.setTargetType(type);
             }

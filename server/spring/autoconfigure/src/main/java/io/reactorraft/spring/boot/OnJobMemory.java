@@ -1,15 +1,13 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.boot.internal.form.Form;
-import io.reactorraft.spring.boot.internal.form.OnCoordination;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Whether the group remembers jobs. A group with fixed members has to ask, since the coordination's part closes its way back. */
+/** Whether the group remembers jobs. */
 final class OnJobMemory extends SpringBootCondition implements ConfigurationCondition {
 
     @Override
@@ -20,10 +18,7 @@ final class OnJobMemory extends SpringBootCondition implements ConfigurationCond
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
         Form form = Form.of(context.getEnvironment(), context.getBeanFactory());
-        boolean remembers = Binder.get(context.getEnvironment())
-                .bind(OnCoordination.MEMORY_PROPERTY, Boolean.class)
-                .orElse(form != Form.FIXED);
-        return new ConditionOutcome(
-                remembers, OnCoordination.MEMORY_PROPERTY + " is " + remembers + " in the form " + form);
+        boolean remembers = form.remembersJobs(context.getEnvironment());
+        return new ConditionOutcome(remembers, Form.MEMORY_PROPERTY + " is " + remembers + " in the form " + form);
     }
 }

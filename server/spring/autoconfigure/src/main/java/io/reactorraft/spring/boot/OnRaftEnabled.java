@@ -1,8 +1,8 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.spring.boot.internal.form.Form;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -14,9 +14,7 @@ final class OnRaftEnabled extends SpringBootCondition {
 
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        boolean enabled = Binder.get(context.getEnvironment())
-                .bind("reactor-raft.enabled", Boolean.class)
-                .orElse(true);
+        boolean enabled = Form.isEnabled(context.getEnvironment());
         return new ConditionOutcome(enabled, "reactor-raft.enabled is " + enabled);
     }
 }

@@ -9,6 +9,7 @@ import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveredNode;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveryProperties;
 import io.reactorraft.spring.boot.internal.discovery.GroupEvents;
+import io.reactorraft.spring.boot.internal.discovery.GroupOutlook;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.KeepAlive;
@@ -26,7 +27,6 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
-import org.springframework.util.function.SingletonSupplier;
 
 /** Makes the application a member of a Raft group: a {@link RaftNode} that starts and stops with it. */
 @AutoConfiguration
@@ -79,7 +79,7 @@ public class RaftAutoConfiguration {
 
     @Bean
     EarlyStart raftEarlyStart(ObjectProvider<NodeRunner> runner) {
-        return new EarlyStart(SingletonSupplier.of(runner::getObject));
+        return new EarlyStart(runner::getObject);
     }
 
     @Bean
@@ -114,7 +114,11 @@ public class RaftAutoConfiguration {
         boolean keepsAlive = KeepAlive.isWanted(application.getEnvironment());
         NodeRunner.Timeouts timeouts =
                 new NodeRunner.Timeouts(properties.startTimeout(), config.stopGrace(), keepsAlive);
-        return new NodeRunner(node, timeouts, shutdown, new NodeEnding(application, properties, System::exit));
+        GroupOutlook outlook = node.selfManaged()
+                .map(group -> new GroupOutlook(
+                        application.getBean(DiscoveryProperties.class).settle(), System::nanoTime))
+                .orElse(null);
+        return new NodeRunner(node, timeouts, shutdown, outlook, new NodeEnding(application, properties, System::exit));
     }
 
     @Bean

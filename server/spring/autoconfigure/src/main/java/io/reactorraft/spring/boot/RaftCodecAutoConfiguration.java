@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.spring.Jackson2Codecs;
 import io.reactorraft.spring.Jackson3Codecs;
 import io.reactorraft.spring.JsonCodecs;
+import io.reactorraft.spring.boot.internal.host.Library;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -11,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.Order;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -31,6 +33,7 @@ public class RaftCodecAutoConfiguration {
     static class Jackson3Configuration {
 
         @Bean
+        @Lazy
         @ConditionalOnMissingBean
         JsonCodecs raftJsonCodecs(ObjectProvider<JsonMapper> application) {
             JsonMapper mapper = application.getIfUnique();
@@ -45,8 +48,10 @@ public class RaftCodecAutoConfiguration {
     static class Jackson2Configuration {
 
         @Bean
+        @Lazy
         @ConditionalOnMissingBean
         JsonCodecs raftJsonCodecs(ObjectProvider<ObjectMapper> application) {
+            Library.JACKSON.require();
             ObjectMapper mapper = application.getIfUnique();
             return mapper == null ? new Jackson2Codecs() : Jackson2Codecs.withNamesOf(mapper);
         }

@@ -5,17 +5,23 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.Role;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.RaftLeadership;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.integration.support.locks.LockRegistry;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -23,7 +29,8 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * With {@code reactor-raft.enabled=false}, gives beans a leadership and a coordination that hold within this process. Both are lazy, so an
- * application that injects neither starts no thread. ShedLock and Spring Integration get nothing: their locks would look shared.
+ * application that injects neither starts no thread. ShedLock and Spring Integration get such locks, too. This configuration
+ * comes last, so that those never take the place of shared locks from another library.
  */
 @AutoConfiguration(
         after = {
@@ -31,6 +38,7 @@ import reactor.core.scheduler.Schedulers;
             RaftLockRegistryAutoConfiguration.class,
             RaftJobsAutoConfiguration.class
         })
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @Conditional(RaftDisabledAutoConfiguration.OnRaftDisabled.class)
 public class RaftDisabledAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(RaftDisabledAutoConfiguration.class);
@@ -68,6 +76,28 @@ public class RaftDisabledAutoConfiguration {
                 start.block();
             }
             return coordination;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Coordination.class, ExtensibleLockProvider.class})
+    @Conditional(OnRaftDisabled.class)
+    static class ShedLockConfiguration {
+        @Bean
+        @Conditional(OnlyWrappingLockProviders.class)
+        ExtensibleLockProvider raftLockProviderOfThisProcess(ConfigurableApplicationContext context) {
+            return new RaftLockProvider(context);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Coordination.class, LockRegistry.class})
+    @Conditional(OnRaftDisabled.class)
+    static class IntegrationConfiguration {
+        @Bean
+        @ConditionalOnMissingBean(LockRegistry.class)
+        LockRegistry raftLockRegistryOfThisProcess(ObjectProvider<Coordination> coordination) {
+            return new GroupLockRegistry(coordination::getObject);
         }
     }
 

@@ -9,6 +9,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
+import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,9 +47,11 @@ final class RaftEndpoint {
     private static final int UNPROCESSABLE = 422;
 
     private final RaftNode<?, ?> node;
+    private final EndpointAccess access;
 
-    RaftEndpoint(RaftNode<?, ?> node) {
+    RaftEndpoint(RaftNode<?, ?> node, EndpointAccess access) {
         this.node = node;
+        this.access = access;
     }
 
     @ReadOperation
@@ -103,6 +106,9 @@ final class RaftEndpoint {
     @WriteOperation
     WebEndpointResponse<Map<String, Object>> act(
             @Selector String action, @org.springframework.lang.Nullable @Nullable String reason) {
+        if (!access.allowsWrites()) {
+            return access.refusal();
+        }
         log(reason, action);
         return action.equals("snapshot") ? answer(() -> node.snapshot().map(RaftEndpoint::taken)) : unknown(action);
     }
@@ -121,6 +127,9 @@ final class RaftEndpoint {
             @Selector String action,
             @Selector String member,
             @org.springframework.lang.Nullable @Nullable String reason) {
+        if (!access.allowsWrites()) {
+            return access.refusal();
+        }
         log(reason, action, member);
         return switch (action) {
             case "leader" -> answer(() -> node.transferLeadership(member).map(RaftEndpoint::led));
@@ -142,6 +151,9 @@ final class RaftEndpoint {
             @Selector String member,
             @Selector String address,
             @org.springframework.lang.Nullable @Nullable String reason) {
+        if (!access.allowsWrites()) {
+            return access.refusal();
+        }
         log(reason, action, member, address);
         return switch (action) {
             case "add" ->

@@ -1,13 +1,16 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 
 /** Adds {@code /actuator/raft}, where the application exposes it. */
 @AutoConfiguration(after = RaftAutoConfiguration.class)
@@ -18,7 +21,12 @@ public class RaftEndpointAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    RaftEndpoint raftEndpoint(RaftNode<?, ?> node) {
-        return new RaftEndpoint(node);
+    @Conditional(EndpointAccess.ToRaft.class)
+    RaftEndpoint raftEndpoint(RaftNode<?, ?> node, ApplicationContext context) {
+        EndpointAccess access = EndpointAccess.ofRaft(context.getEnvironment());
+        access.warnIfOpen(
+                context,
+                node.selfManaged().isPresent() ? "move the leadership and force a bootstrap" : "remove members");
+        return new RaftEndpoint(node, access);
     }
 }

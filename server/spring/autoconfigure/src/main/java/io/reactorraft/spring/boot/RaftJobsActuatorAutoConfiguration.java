@@ -6,11 +6,11 @@ import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.internal.jobs.RememberedJobs;
 import io.reactorraft.spring.boot.internal.monitoring.CallMeters;
+import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
 import io.reactorraft.spring.boot.internal.monitoring.JobMeters;
 import io.reactorraft.spring.boot.internal.monitoring.JobsEndpoint;
 import io.reactorraft.spring.boot.internal.monitoring.LockMeters;
 import io.reactorraft.spring.boot.internal.monitoring.OverdueJobs;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -18,7 +18,9 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import reactor.core.publisher.Mono;
@@ -89,9 +91,12 @@ public class RaftJobsActuatorAutoConfiguration {
 
         @Bean
         @ConditionalOnAvailableEndpoint
-        JobsEndpoint raftJobsEndpoint(ObjectProvider<Coordination> coordination, ListableBeanFactory beans) {
+        @Conditional(EndpointAccess.ToJobs.class)
+        JobsEndpoint raftJobsEndpoint(ObjectProvider<Coordination> coordination, ApplicationContext beans) {
+            EndpointAccess access = EndpointAccess.ofJobs(beans.getEnvironment());
+            access.warnIfOpen(beans, "run jobs and free locks");
             boolean hasMemory = beans.getBeanNamesForType(RememberedJobs.class, true, false).length > 0;
-            return new JobsEndpoint(() -> coordination.getObject().admin(), hasMemory);
+            return new JobsEndpoint(() -> coordination.getObject().admin(), hasMemory, access);
         }
     }
 }

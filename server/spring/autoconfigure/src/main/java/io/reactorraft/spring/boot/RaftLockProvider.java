@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import io.reactorraft.spring.boot.internal.shedlock.MapLockProvider;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +27,9 @@ import org.springframework.util.StringUtils;
  * new KeepAliveLockProvider(new RaftLockProvider(context), executor)
  * }</pre>
  *
- * <p>Each call waits for the group for 10 seconds at most, and an interrupt does not end the wait. Then {@code lock} and {@code extend}
+ * <p>A take waits for the first group of the instance, until {@code reactor-raft.start-timeout} after the start of the node.
+ *
+ * <p>After that, each call waits for the group for 10 seconds at most, and an interrupt does not end the wait. Then {@code lock} and {@code extend}
  * throw a {@link LockException}. {@code unlock} returns, and is repeated in the background. Once the context has begun to close, no lock is
  * granted.
  */
@@ -39,10 +42,12 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
     /** @param context has the {@link Coordination}, which is asked for when the first lock is wanted */
     public RaftLockProvider(ConfigurableApplicationContext context) {
         Shutdown shutdown = context.getBeanProvider(Shutdown.class).getIfAvailable();
+        EarlyStart early = context.getBeanProvider(EarlyStart.class).getIfAvailable(EarlyStart::neverNeeded);
         this.locks = new MapLockProvider(
                 () -> context.getBean(Coordination.class),
                 dataDir(context),
-                shutdown == null ? context::isClosed : shutdown::hasBegun);
+                shutdown == null ? ContextClosing.of(context) : shutdown::hasBegun,
+                early::awaitFirstGroup);
         if (shutdown != null) {
             Duration limit = Binder.get(context.getEnvironment())
                     .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)

@@ -1,14 +1,19 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.host.Library;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 
 /** Lets ShedLock keep its locks in the group, if the application has no other place for them. */
 @AutoConfiguration(after = RaftCoordinationAutoConfiguration.class)
@@ -16,9 +21,21 @@ import org.springframework.context.annotation.Conditional;
 @ConditionalOnBean(Coordination.class)
 public class RaftShedLockAutoConfiguration {
 
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ExtensibleLockProvider.class)
+    static class Provider {
+        @Bean
+        @Conditional(OnlyWrappingLockProviders.class)
+        ExtensibleLockProvider raftLockProvider(ConfigurableApplicationContext context) {
+            return new RaftLockProvider(context);
+        }
+    }
+
+    /** An application with an early ShedLock 4 starts as long as it has a provider of its own. */
     @Bean
-    @Conditional(OnlyWrappingLockProviders.class)
-    ExtensibleLockProvider raftLockProvider(ConfigurableApplicationContext context) {
-        return new RaftLockProvider(context);
+    @ConditionalOnMissingBean(LockProvider.class)
+    @ConditionalOnMissingClass("net.javacrumbs.shedlock.core.ExtensibleLockProvider")
+    static BeanFactoryPostProcessor raftShedLockIsTooOld() {
+        return beans -> Library.SHEDLOCK.require();
     }
 }

@@ -9,6 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** The shutdown of the application, for beans that take locks or have to give locks back. On any thread. */
 final class Shutdown {
@@ -17,6 +18,7 @@ final class Shutdown {
     private final BooleanSupplier isContextClosing;
     private final Duration grace;
     private final List<Supplier<Mono<Void>>> lastWork = new CopyOnWriteArrayList<>();
+    private final Sinks.Empty<Void> stopping = Sinks.empty();
     private volatile boolean begun;
 
     Shutdown(BooleanSupplier isContextClosing, Duration grace) {
@@ -37,6 +39,12 @@ final class Shutdown {
     /** For a context that is stopped and not closed, or whose start has failed. */
     void begin() {
         begun = true;
+        stopping.tryEmitEmpty();
+    }
+
+    /** Completes when the first beans stop. */
+    Mono<Void> stopping() {
+        return stopping.asMono();
     }
 
     /**

@@ -1,5 +1,5 @@
 /**
- * Auto-configuration of a Raft node for Spring Boot 3.5 and 4. Each subject begins at its {@code …AutoConfiguration}.
+ * Auto-configuration of a Raft node for Spring Boot 3.2 to 4. Each subject begins at its {@code …AutoConfiguration}.
  *
  * <p>{@code internal.form} says whether the application has fixed members, discovery, a group of one, or servers. {@code ApplicationBeans}
  * are those of every form.
@@ -10,7 +10,8 @@
  * <li>Settings: {@code RaftProperties} and {@code RaftTuning} become a node in {@code NodePlace}, {@code NodeConfig} and {@code
  * NodeAssembly}. {@code NodeTypes} and {@code InjectedNode} make the node a bean. TLS, codecs and recovery have configurations of their own.
  * <li>Start: {@code NodeRunner} opens the node, {@code EarlyStart} does so for a bean that waits, and {@code NodeReadiness} holds the
- * runners back. The {@code …FailureAnalyzer}s explain a failed start.
+ * runners back. {@code FirstGroup} is what they wait for. {@code internal.host} and {@code FrozenChoices} check the application's
+ * libraries and its build. The {@code …FailureAnalyzer}s explain a failed start.
  * <li>Stop, in this order: {@code Shutdown} tells that it has begun, {@code NodeLifecycle} and {@code Leaving} give leaderships up, {@code
  * DestructionOrder} destroys the other beans, and {@code LastStop} stops the node. {@code NodeEnding} handles a node that ends by itself.
  * <li>Events: {@code LeadershipEvents} and {@code LeadershipStreams}.

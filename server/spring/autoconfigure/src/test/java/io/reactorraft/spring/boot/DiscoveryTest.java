@@ -13,6 +13,7 @@ import io.reactorraft.coordination.Coordination;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
+import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.InMemoryNetwork;
 import java.nio.file.Path;
@@ -109,7 +110,9 @@ class DiscoveryTest {
 
     @AfterEach
     void stop() {
-        started.stream().filter(context -> !context.isClosed()).forEach(ConfigurableApplicationContext::close);
+        started.stream()
+                .filter(ConfigurableApplicationContext::isRunning)
+                .forEach(ConfigurableApplicationContext::close);
     }
 
     @SuppressWarnings("unchecked")
@@ -190,11 +193,11 @@ class DiscoveryTest {
                 "health names the address, and what to do",
                 () -> String.valueOf(first.health().details().get("reason"))
                         .contains("POST /actuator/raft/bootstrap-without/" + silent));
-        assertThat(first.health().status()).isEqualTo(HealthReport.Status.OUT_OF_SERVICE);
+        assertThat(first.health().status()).isEqualTo(HealthReport.Status.WAITING);
 
         assertThat(first.health().details().get("reason")).asString().startsWith("this instance has no group");
 
-        RaftEndpoint endpoint = new RaftEndpoint(first.node);
+        RaftEndpoint endpoint = new RaftEndpoint(first.node, EndpointAccess.ofRaft(first.context.getEnvironment()));
         assertThat(endpoint.act("bootstrap-without", "127.0.0.1:1", null).getStatus())
                 .isEqualTo(422);
         assertThat(endpoint.act("bootstrap-without", silent, null).getStatus()).isEqualTo(200);

@@ -3,6 +3,8 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
+import io.reactorraft.Codec;
+import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.testkit.FreePorts;
@@ -10,10 +12,19 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,8 +40,8 @@ import reactor.core.publisher.Mono;
 /** Beans that wait for the group while they are made. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EarlyStartTest {
-    private static final List<Consumer<BeanFactory>> LOCK_AND_HOLD =
-            List.of(EarlyStartTest::lock, EarlyStartTest::hold);
+    private static final List<Consumer<BeanFactory>> LOCKS =
+            List.of(EarlyStartTest::lock, EarlyStartTest::hold, EarlyStartTest::shedLock);
 
     @TempDir
     Path directory;
@@ -59,8 +70,10 @@ class EarlyStartTest {
 
     private ApplicationContextRunner member(String members) {
         return new ApplicationContextRunner()
-                .withConfiguration(
-                        AutoConfigurations.of(RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class))
+                .withConfiguration(AutoConfigurations.of(
+                        RaftAutoConfiguration.class,
+                        RaftCoordinationAutoConfiguration.class,
+                        RaftShedLockAutoConfiguration.class))
                 .withPropertyValues(
                         "reactor-raft.id=n1",
                         "reactor-raft.members=" + members,
@@ -70,6 +83,23 @@ class EarlyStartTest {
     static Stream<Named<Consumer<BeanFactory>>> waits() {
         return Stream.of(
                 named("lock()", EarlyStartTest::lock),
+                named(
+                        "a future of a stream",
+                        beans -> coordination(beans)
+                                .instances()
+                                .next()
+                                .toFuture()
+                                .join()),
+                named(
+                        "a future of the map",
+                        beans -> coordination(beans)
+                                .map("limits", Codec.int64())
+                                .put("orders", 1L)
+                                .toFuture()
+                                .join()),
+                named(
+                        "a list for operators",
+                        beans -> coordination(beans).admin().locks().block()),
                 named("hold(…).block()", EarlyStartTest::hold),
                 named(
                         "a stream",
@@ -103,12 +133,69 @@ class EarlyStartTest {
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
+    private static Optional<SimpleLock> shedLock(BeanFactory beans) {
+        return beans.getBean(LockProvider.class)
+                .lock(new LockConfiguration(Instant.now(), "migration", Duration.ofHours(1), Duration.ZERO));
+    }
+
+    @Test
+    void soDoesARequestToTheNode() {
+        withInit(
+                        member("n1=127.0.0.1:" + FreePorts.one()),
+                        beans -> beans.getBean(RaftNode.class)
+                                .readIndex(Consistency.LINEARIZABLE)
+                                .block())
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    /** With Spring 6.1 the other thread waits for the container's lock, and must hold none of ours meanwhile. */
+    @Test
+    void aTakeInTheBackgroundDoesNotBlockTheBeanMaker() {
+        withInit(member("n1=127.0.0.1:" + FreePorts.one()), beans -> {
+                    LockProvider injected = beans.getBean(LockProvider.class);
+                    LockConfiguration lock =
+                            new LockConfiguration(Instant.now(), "other", Duration.ofHours(1), Duration.ZERO);
+                    Thread other = new Thread(() -> injected.lock(lock).ifPresent(SimpleLock::unlock));
+                    other.start();
+                    Awaitility.await().atMost(Soon.LIMIT).until(() -> other.getState() != Thread.State.RUNNABLE);
+                    shedLock(beans).orElseThrow().unlock();
+                })
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void shedLockStartsTheNodeOnAnyThread() {
+        withInit(member("n1=127.0.0.1:" + FreePorts.one()), beans -> {
+                    coordination(beans); // Spring 6.1 lets no other thread make a bean now
+                    LockProvider injected = beans.getBean(LockProvider.class);
+                    LockConfiguration lock =
+                            new LockConfiguration(Instant.now(), "migration", Duration.ofHours(1), Duration.ZERO);
+                    CompletableFuture.runAsync(
+                                    () -> injected.lock(lock).orElseThrow().unlock())
+                            .orTimeout(1, TimeUnit.MINUTES)
+                            .join();
+                })
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void aTrainingRunGetsNoLockOfShedLockAndOpensNothing() {
+        ApplicationContextRunner training = withInit(member("n1=127.0.0.1:" + FreePorts.one()), beans -> {
+            assertThat(shedLock(beans)).isEmpty();
+            throw new IllegalStateException("the context ends here");
+        });
+        new ApplicationContextRunner().run(context -> {}); // Spring reads the property once, and would end this process
+        training.withSystemProperties("spring.context.exit=onRefresh")
+                .run(context -> assertThat(context).getFailure().hasRootCauseMessage("the context ends here"));
+        assertThat(directory).isEmptyDirectory();
+    }
+
     @Test
     void withoutTheOtherMembersTheStartFailsAndSaysWhy() throws IOException {
         List<Integer> ports = FreePorts.find(2);
         ApplicationContextRunner alone = member("n1=127.0.0.1:" + ports.get(0) + ",n2=127.0.0.1:" + ports.get(1))
                 .withPropertyValues("reactor-raft.start-timeout=300ms");
-        for (Consumer<BeanFactory> init : LOCK_AND_HOLD) {
+        for (Consumer<BeanFactory> init : LOCKS) {
             withInit(alone, init)
                     .run(context -> assertThat(context)
                             .getFailure()
@@ -120,7 +207,7 @@ class EarlyStartTest {
     @Test
     void aNodeThatCannotStartFailsTheBeanWithItsReason() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            for (Consumer<BeanFactory> init : LOCK_AND_HOLD) {
+            for (Consumer<BeanFactory> init : LOCKS) {
                 withInit(member("n1=127.0.0.1:" + taken.getLocalPort()), init)
                         .run(context -> assertThat(context)
                                 .getFailure()
@@ -137,6 +224,10 @@ class EarlyStartTest {
                     assertThat(raft.lock("stock").blocking()).isNotNull();
                     raft.leadership("feed").whileLeader(grant -> Mono.never()).subscribe();
                     raft.lock("stock").hold(Mono.empty()).onErrorComplete().subscribe();
+                    raft.map("limits", Codec.int64())
+                            .get("orders")
+                            .onErrorComplete()
+                            .subscribe();
                     throw new IllegalStateException("the context ends here");
                 })
                 .run(context -> assertThat(context).getFailure().hasRootCauseMessage("the context ends here"));

@@ -121,10 +121,12 @@ class FailedStartTest {
     }
 
     @Test
-    void theProtobufOfTheApplicationIsOld() {
-        FailureAnalysis analysis = analysis(new IllegalStateException(
-                new NoClassDefFoundError("com/google/protobuf/RuntimeVersion$RuntimeDomain")));
-        assertThat(analysis.getDescription()).contains("protobuf-java");
+    void aRefusalOfTheBuilderNamesItsProperty() {
+        assertAnalysed(member.withPropertyValues("reactor-raft.address=members"), "host:port", "reactor-raft.address");
+        assertAnalysed(
+                member.withPropertyValues("reactor-raft.group-id=" + "members ".repeat(40)),
+                "255",
+                "reactor-raft.group-id");
     }
 
     /** As YAML reads members that are written one a line, without a dash. */

@@ -32,7 +32,7 @@ import org.springframework.security.web.server.util.matcher.ServerWebExchangeMat
 
 /** Who may use {@code /actuator/raft}, as the page about Spring Boot says it. */
 class ProtectedEndpointTest {
-    /** The module is built with Spring Boot 3.5, and has one library of Spring Boot 4 beside it. */
+    /** The module is built with Spring Boot 3, and has one library of Spring Boot 4 beside it. */
     private static final String HEALTH_OF_BOOT_4 = Stream.of(
                     "actuate.endpoint.AvailabilityProbes",
                     "actuate.endpoint.HealthEndpoint",

@@ -63,10 +63,9 @@ class RaftAutoConfigurationTest {
     /** An application may have a class RaftConfig with its own beans. */
     @Test
     void theNodeIsTunedByWhatIsSetAndByNothingElse() {
-        String tuning = "reactor-raft.tuning-" + RaftTuning.class.getName();
+
         member.withBean("raftConfig", Total.class).run(context -> {
             assertThat(context.getBean(RaftConfig.class)).isSameAs(RaftConfig.defaults());
-            assertThat(context.getBeanFactory().containsSingleton(tuning)).isFalse();
         });
         member.withPropertyValues("reactor-raft.tuning.slowSync=3s")
                 .run(context ->

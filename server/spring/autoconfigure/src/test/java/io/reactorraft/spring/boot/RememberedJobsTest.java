@@ -76,7 +76,7 @@ class RememberedJobsTest {
         }
 
         @LeaderOnly("mail")
-        @Scheduled(fixedDelayString = "200ms", scheduler = "other")
+        @Scheduled(fixedDelayString = "PT0.2S", scheduler = "other")
         Flux<Object> flux() {
             String thread = Thread.currentThread().getName();
             return Flux.just(1)

@@ -4,12 +4,14 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.LeadershipGranted;
+import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -55,7 +57,7 @@ public class RestartedJobs {
     private static final long LINGER_MILLIS = 1_500;
 
     static class Jobs {
-        private final ConfigurableApplicationContext context;
+        private final BooleanSupplier isClosing;
         private final RaftNode<?, ?> node;
         private final Coordination raft;
         private final LockingTaskExecutor shedLock;
@@ -67,7 +69,7 @@ public class RestartedJobs {
                 Coordination raft,
                 LockProvider locks,
                 @Value("${recorder}") int recorder) {
-            this.context = context;
+            this.isClosing = ContextClosing.of(context);
             this.node = node;
             this.raft = raft;
             this.shedLock = new DefaultLockingTaskExecutor(locks);
@@ -102,7 +104,7 @@ public class RestartedJobs {
         private void work(String job) {
             WorkRecorder.Run run = WorkRecorder.Run.begin(recorder, job, node.id());
             beBusy(WORK_MILLIS);
-            if (context.isClosed()) {
+            if (isClosing.getAsBoolean()) {
                 beBusy(LINGER_MILLIS);
             }
             run.end();

@@ -7,6 +7,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
+import io.reactorraft.spring.boot.RaftTuning;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -144,5 +145,12 @@ class StarterTest {
                 () -> stream.body().filter(Objects::nonNull).count());
         application.close();
         assertThat(lines.get(SOON.toSeconds(), TimeUnit.SECONDS)).isPositive();
+    }
+
+    @Test
+    void whatTheApplicationDoesNotUseIsNotMade() {
+        String tuning = "reactor-raft.tuning-" + RaftTuning.class.getName();
+        assertThat(application.containsBean(tuning)).isTrue();
+        assertThat(application.getBeanFactory().containsSingleton(tuning)).isFalse();
     }
 }

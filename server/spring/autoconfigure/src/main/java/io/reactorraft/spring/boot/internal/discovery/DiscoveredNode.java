@@ -4,6 +4,7 @@ import io.reactorraft.Discovery;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
+import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Refusals;
@@ -99,11 +100,10 @@ public final class DiscoveredNode {
     private void set(String property, Runnable setter) {
         try {
             setter.run();
-        } catch (IllegalArgumentException refused) {
+        } catch (SettingRefusedException refused) {
             throw refusals.of(
                     PREFIX + property,
-                    String.valueOf(refused.getMessage())
-                            .replaceFirst("^\\w+ ", ""), // without the builder's name for it
+                    refused.reason(),
                     "Change " + PREFIX + property + ", or remove it to use the default.");
         }
     }

@@ -23,6 +23,7 @@ public enum Form {
     public static final String STANDALONE_PROPERTY = "reactor-raft.standalone";
     public static final String SERVERS_PROPERTY = "reactor-raft.servers";
     public static final String DISCOVERY_PROPERTY = "reactor-raft.discovery.name";
+    public static final String MEMORY_PROPERTY = "reactor-raft.jobs.memory";
 
     /** The node of {@code @AutoConfigureTestRaft}, which also takes the place of servers. */
     private static final String TEST_NODE = "testRaftNode";
@@ -43,6 +44,21 @@ public enum Form {
             return beans != null && beans.containsBeanDefinition(TEST_NODE) ? STANDALONE : SERVERS;
         }
         boolean hasBean = beans != null && beans.getBeanNamesForType(Discovery.class, true, false).length > 0;
+        if (!hasBean && beans != null && TestWithoutGroup.isIn(beans, environment)) {
+            return STANDALONE;
+        }
         return hasBean || Exclusions.isSet(environment, DISCOVERY_PROPERTY) ? DISCOVERY : FIXED;
+    }
+
+    /** Whether the application has a node or a client at all. */
+    public static boolean isEnabled(Environment environment) {
+        return Binder.get(environment)
+                .bind("reactor-raft.enabled", Boolean.class)
+                .orElse(true);
+    }
+
+    /** Whether the group remembers jobs. A group with fixed members has to ask, since the coordination's part closes its way back. */
+    public boolean remembersJobs(Environment environment) {
+        return Binder.get(environment).bind(MEMORY_PROPERTY, Boolean.class).orElse(this != FIXED);
     }
 }

@@ -2,7 +2,6 @@ package io.reactorraft.spring.boot.internal.form;
 
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.type.AnnotatedTypeMetadata;
@@ -12,7 +11,6 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * of a group with fixed members, so such a group has to ask for the part.
  */
 public final class OnCoordination extends SpringBootCondition implements ConfigurationCondition {
-    public static final String MEMORY_PROPERTY = "reactor-raft.jobs.memory";
 
     /** In {@code reactor-raft-coordination-marker}, which the library brings and the starters exclude. */
     public static final String MARKER = "META-INF/reactor-raft/coordination-declared";
@@ -28,15 +26,13 @@ public final class OnCoordination extends SpringBootCondition implements Configu
         if (form != Form.FIXED) {
             return ConditionOutcome.match("the form " + form + " always has the coordination");
         }
-        if (Binder.get(context.getEnvironment())
-                .bind(MEMORY_PROPERTY, Boolean.class)
-                .orElse(false)) {
-            return ConditionOutcome.match(MEMORY_PROPERTY + " is true");
+        if (form.remembersJobs(context.getEnvironment())) {
+            return ConditionOutcome.match(Form.MEMORY_PROPERTY + " is true");
         }
         ClassLoader application = context.getClassLoader();
         return application != null && application.getResource(MARKER) != null
                 ? ConditionOutcome.match("the application depends on reactor-raft-coordination")
-                : ConditionOutcome.noMatch("the group has fixed members, " + MEMORY_PROPERTY
+                : ConditionOutcome.noMatch("the group has fixed members, " + Form.MEMORY_PROPERTY
                         + " is not true, and the application does not depend on reactor-raft-coordination");
     }
 }

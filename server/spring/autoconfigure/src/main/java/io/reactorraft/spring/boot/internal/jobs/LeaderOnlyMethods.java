@@ -58,7 +58,7 @@ final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                 && known.computeIfAbsent(type, LeaderOnlyMethods::search);
     }
 
-    private static Set<Method> markedIn(Class<?> type) {
+    static Set<Method> markedIn(Class<?> type) {
         return AnnotationUtils.isCandidateClass(type, LeaderOnly.class)
                 ? new HashSet<>(MethodIntrospector.selectMethods(
                         type, (ReflectionUtils.MethodFilter) method -> isMarked(method, type)))

@@ -20,6 +20,8 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -56,6 +58,15 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
                 () -> factory.getBeanProvider(NamedLeaderships.class).getIfAvailable());
         guards = created;
         advisor = new DefaultPointcutAdvisor(methods, new LeaderOnlyInterceptor(methods, created));
+    }
+
+    /** Whether the class has a {@link LeaderOnly} method with a schedule. */
+    public static boolean hasJobs(Class<?> type) {
+        return !type.getName().startsWith("org.springframework.")
+                && LeaderOnlyMethods.markedIn(type).stream()
+                        .anyMatch(method -> !AnnotatedElementUtils.findMergedRepeatableAnnotations(
+                                        method, Scheduled.class)
+                                .isEmpty());
     }
 
     /** What the methods behind its proxies need. */

@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
@@ -23,7 +22,7 @@ import reactor.core.publisher.Mono;
  * <p>A name comes in the body, since it may have any character. So Spring Boot also demands the content type of JSON, which a foreign page
  * in a browser may not send. Operations return no publisher, so Spring Boot calls them on threads that may block.
  */
-@WebEndpoint(id = "raftjobs", defaultAccess = Access.READ_ONLY)
+@WebEndpoint(id = "raftjobs")
 public final class JobsEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(JobsEndpoint.class);
 
@@ -35,9 +34,11 @@ public final class JobsEndpoint {
 
     private final Supplier<CoordinationAdmin> admin;
     private final boolean hasMemory;
+    private final EndpointAccess access;
 
     /** @param hasMemory whether this application has the group remember its jobs */
-    public JobsEndpoint(Supplier<CoordinationAdmin> admin, boolean hasMemory) {
+    public JobsEndpoint(Supplier<CoordinationAdmin> admin, boolean hasMemory, EndpointAccess access) {
+        this.access = access;
         this.admin = admin;
         this.hasMemory = hasMemory;
     }
@@ -62,6 +63,9 @@ public final class JobsEndpoint {
     @WriteOperation
     public WebEndpointResponse<Map<String, Object>> act(
             @Selector String action, String name, @org.springframework.lang.Nullable @Nullable String reason) {
+        if (!access.allowsWrites()) {
+            return access.refusal();
+        }
         CoordinationAdmin group = admin.get();
         Mono<Boolean> request = switch (action) {
             case "run" -> Mono.defer(() -> group.runNow(name));

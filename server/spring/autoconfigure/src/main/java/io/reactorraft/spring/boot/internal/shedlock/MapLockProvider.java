@@ -4,12 +4,14 @@ import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.shedlock.ShedLockHolds.Hold;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -17,7 +19,6 @@ import net.javacrumbs.shedlock.support.LockException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.util.function.SingletonSupplier;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -27,23 +28,39 @@ public final class MapLockProvider implements ExtensibleLockProvider {
 
     private final SavedUnlocks saved;
     private final BooleanSupplier closing;
-    private final Supplier<ShedLocks> locks;
+    private final BooleanSupplier firstGroup;
+    private final Supplier<Coordination> coordination;
     private volatile @Nullable ShedLocks started;
 
     /**
      * @param dataDir where unlocks are saved for the next start; null: nowhere
      * @param closing whether the shutdown has begun
+     * @param firstGroup waits until the instance has had a group, and answers whether the take is to go on
      */
-    public MapLockProvider(Supplier<Coordination> coordination, @Nullable Path dataDir, BooleanSupplier closing) {
+    public MapLockProvider(
+            Supplier<Coordination> coordination,
+            @Nullable Path dataDir,
+            BooleanSupplier closing,
+            BooleanSupplier firstGroup) {
+        this.firstGroup = firstGroup;
         this.saved = new SavedUnlocks(dataDir);
         this.closing = closing;
-        this.locks = SingletonSupplier.of(() -> start(coordination.get()));
+        this.coordination = coordination;
     }
 
-    private ShedLocks start(Coordination raft) {
-        ShedLocks made = new ShedLocks(raft.map(ShedLockEntry.MAP, ShedLockEntry.CODEC), saved, closing);
-        started = made;
-        made.start();
+    /** Asks for the coordination outside the monitor, since Spring may have a lock of its own around that. */
+    private ShedLocks locks() {
+        ShedLocks running = started;
+        return running == null ? start(coordination.get()) : running;
+    }
+
+    private synchronized ShedLocks start(Coordination raft) {
+        ShedLocks made = started;
+        if (made == null) {
+            made = new ShedLocks(raft.map(ShedLockEntry.MAP, ShedLockEntry.CODEC), saved, closing);
+            made.start();
+            started = made;
+        }
         return made;
     }
 
@@ -54,7 +71,7 @@ public final class MapLockProvider implements ExtensibleLockProvider {
 
     /** Begins the saved unlocks now, and not with the first lock. */
     public void resume() {
-        var unused = locks.get();
+        var unused = locks();
     }
 
     /** For the shutdown: waits for the jobs that hold a lock, and then for their unlocks. */
@@ -64,12 +81,23 @@ public final class MapLockProvider implements ExtensibleLockProvider {
     }
 
     @Override
-    public Optional<SimpleLock> lock(LockConfiguration wanted) {
-        if (closing.getAsBoolean()) {
+    public Optional<SimpleLock> lock(LockConfiguration asked) {
+        Instant began = ClockProvider.now();
+        if (closing.getAsBoolean()
+                || !Boolean.TRUE.equals(await("take", asked, () -> Mono.just(firstGroup.getAsBoolean())))
+                || closing.getAsBoolean()) {
             return Optional.empty();
         }
-        Hold hold = await("take", wanted, () -> locks.get().take(wanted.getName(), wanted.getLockAtMostUntil()));
+        LockConfiguration wanted = later(asked, Duration.between(began, ClockProvider.now()));
+        Hold hold = await("take", wanted, () -> locks().take(wanted.getName(), wanted.getLockAtMostUntil()));
         return hold == null ? Optional.empty() : Optional.of(new HeldLock(wanted, hold));
+    }
+
+    /** All instances get their first group at once. If the wait used {@code lockAtLeastFor} up, each would run the job in turn. */
+    private static LockConfiguration later(LockConfiguration lock, Duration waited) {
+        Instant created = lock.getLockAtMostUntil().minus(lock.getLockAtMostFor());
+        return new LockConfiguration(
+                created.plus(waited), lock.getName(), lock.getLockAtMostFor(), lock.getLockAtLeastFor());
     }
 
     /** Ignores an interrupt, and leaves its flag set: a caller that left now could not tell whether it has the lock. */
@@ -98,7 +126,7 @@ public final class MapLockProvider implements ExtensibleLockProvider {
 
         @Override
         protected void doUnlock() {
-            Mono<Boolean> committed = locks.get().unlock(hold, lockConfiguration.getLockAtLeastUntil());
+            Mono<Boolean> committed = locks().unlock(hold, lockConfiguration.getLockAtLeastUntil());
             if (!Schedulers.isInNonBlockingThread() && !committed.toFuture().join()) {
                 LOG.warn(
                         "The Raft group has not committed the unlock of '{}' yet. The job stays locked until this instance"
@@ -109,7 +137,7 @@ public final class MapLockProvider implements ExtensibleLockProvider {
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration wanted) {
-            Boolean extended = await("extend", wanted, () -> locks.get().extend(hold, wanted.getLockAtMostUntil()));
+            Boolean extended = await("extend", wanted, () -> locks().extend(hold, wanted.getLockAtMostUntil()));
             return Boolean.TRUE.equals(extended) ? Optional.of(new HeldLock(wanted, hold)) : Optional.empty();
         }
     }

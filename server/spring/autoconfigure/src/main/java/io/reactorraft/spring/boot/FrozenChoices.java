@@ -1,0 +1,90 @@
+package io.reactorraft.spring.boot;
+
+import io.reactorraft.spring.boot.internal.form.Form;
+import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+
+/**
+ * What the properties chose while the application was processed ahead of time. Its beans are fixed since then, so this fails a start
+ * whose properties ask for other beans. Public for the generated code alone.
+ */
+public final class FrozenChoices implements BeanFactoryPostProcessor {
+    final boolean isEnabled;
+    final Form form;
+    final boolean remembersJobs;
+    final boolean hasBundle;
+
+    /** {@code form} is the name of a form. */
+    public FrozenChoices(boolean isEnabled, String form, boolean remembersJobs, boolean hasBundle) {
+        this.isEnabled = isEnabled;
+        this.form = Form.valueOf(form);
+        this.remembersJobs = remembersJobs;
+        this.hasBundle = hasBundle;
+    }
+
+    /** What the properties choose now. */
+    static FrozenChoices of(ConfigurableListableBeanFactory beans) {
+        Environment environment =
+                beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class);
+        Form form = Form.of(environment, beans);
+        boolean hasBundle =
+                !environment.getProperty(BundleManagers.BUNDLE, "false").equalsIgnoreCase("false");
+        return new FrozenChoices(Form.isEnabled(environment), form.name(), form.remembersJobs(environment), hasBundle);
+    }
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        FrozenChoices now = of(beans);
+        if (now.isEnabled != isEnabled) {
+            throw refusal("reactor-raft.enabled", isEnabled ? "with Reactor Raft" : "without Reactor Raft");
+        }
+        if (!isEnabled) {
+            return;
+        }
+        if (now.form != form && (now.form == Form.FIXED || now.form == Form.SERVERS || form == Form.SERVERS)) {
+            throw refusal(propertyOf(now.form), "for another form of the group");
+        }
+        if (now.form == Form.FIXED && now.hasBundle != hasBundle) {
+            throw refusal(BundleManagers.BUNDLE, hasBundle ? "with TLS" : "without TLS");
+        }
+        if (now.remembersJobs != remembersJobs) {
+            beans.addBeanPostProcessor(new NoJobs(refusal(
+                    form == Form.FIXED && now.form != form ? propertyOf(now.form) : Form.MEMORY_PROPERTY,
+                    remembersJobs
+                            ? "with the memory of jobs"
+                            : "without the memory of jobs, so a firing could be lost or run twice")));
+        }
+    }
+
+    private static String propertyOf(Form form) {
+        return switch (form) {
+            case FIXED -> "reactor-raft.members";
+            case DISCOVERY -> Form.DISCOVERY_PROPERTY;
+            case STANDALONE -> Form.STANDALONE_PROPERTY;
+            case SERVERS -> Form.SERVERS_PROPERTY;
+        };
+    }
+
+    private static InvalidRaftPropertyException refusal(String property, String built) {
+        return InvalidRaftPropertyException.of(
+                property,
+                "ahead-of-time processing has built this application " + built,
+                "Give the build (process-aot) the same choice of " + property
+                        + " as the start, for instance in application.properties. Names and addresses may differ. Or start without -Dspring.aot.enabled=true.");
+    }
+
+    /** An application without jobs does not need their memory. */
+    private record NoJobs(RuntimeException refusal) implements BeanPostProcessor {
+        @Override
+        public Object postProcessBeforeInitialization(Object bean, String name) {
+            if (LeaderOnlyProcessor.hasJobs(bean.getClass())) {
+                throw refusal;
+            }
+            return bean;
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.reactorraft.spring.boot.internal.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.spring.boot.RaftEndpointAutoConfiguration;
+import io.reactorraft.spring.boot.RaftJobsActuatorAutoConfiguration;
+import io.reactorraft.spring.boot.RaftJobsAutoConfiguration;
+import io.reactorraft.spring.boot.TestMember;
+import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess.Level;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.security.config.web.server.ServerHttpSecurity;
+import org.springframework.security.web.server.SecurityWebFilterChain;
+
+/** This module is tested with Spring Boot 3.2, which does not know the properties. */
+@ExtendWith(OutputCaptureExtension.class)
+class EndpointAccessTest {
+    private static ApplicationContextRunner exposed(String property) {
+        return TestMember.application()
+                .withConfiguration(AutoConfigurations.of(
+                        RaftEndpointAutoConfiguration.class,
+                        RaftJobsAutoConfiguration.class,
+                        RaftJobsActuatorAutoConfiguration.class))
+                .withPropertyValues("management.endpoints.web.exposure.include=*", "management." + property);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "other=true, UNRESTRICTED, READ_ONLY",
+        "endpoint.raft.access=read_only, READ_ONLY, READ_ONLY",
+        "endpoint.raftjobs.access=Unrestricted, UNRESTRICTED, UNRESTRICTED",
+        "endpoints.access.default=none, NONE, NONE",
+        "endpoints.access.max-permitted=read-only, READ_ONLY, READ_ONLY",
+        "endpoint.raft.enabled=false, NONE, READ_ONLY"
+    })
+    void thePropertiesMeanWhatTheyDoInTheNewestSpringBoot(String property, Level raft, Level jobs, CapturedOutput log) {
+        exposed(property).run(context -> {
+            assertThat(EndpointAccess.ofRaft(context.getEnvironment()).level()).isEqualTo(raft);
+            assertThat(context.containsBean("raftEndpoint")).isEqualTo(raft != Level.NONE);
+            assertThat(context.containsBean("raftJobsEndpoint")).isEqualTo(jobs != Level.NONE);
+            context.getBeanProvider(JobsEndpoint.class)
+                    .ifAvailable(endpoint -> assertThat(
+                                    endpoint.act("free", "stock", null).getBody())
+                            .asString()
+                            .contains(jobs == Level.READ_ONLY ? "read-only" : "nobody holds"));
+            assertThat(log.getAll().contains("/actuator/raft is exposed without Spring Security"))
+                    .isEqualTo(raft == Level.UNRESTRICTED);
+        });
+    }
+
+    @Test
+    void withSpringSecurityThereIsNoWarning(CapturedOutput log) {
+        exposed("other=true")
+                .withBean(
+                        SecurityWebFilterChain.class,
+                        () -> ServerHttpSecurity.http().build())
+                .run(context -> assertThat(context).hasBean("raftEndpoint"));
+        assertThat(log).doesNotContain("without Spring Security");
+    }
+}
