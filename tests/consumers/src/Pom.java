@@ -16,7 +16,10 @@ final class Pom {
     Pom(Path file) throws Exception {
         content = Files.readString(file);
         try (InputStream in = Files.newInputStream(file)) {
-            project = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(in).getDocumentElement();
+            project = DocumentBuilderFactory.newInstance()
+                    .newDocumentBuilder()
+                    .parse(in)
+                    .getDocumentElement();
         }
     }
 
@@ -60,7 +63,9 @@ final class Pom {
     }
 
     private static List<String> texts(Element from, String path) {
-        return nodes(from, path).stream().map(node -> node.getTextContent().strip()).toList();
+        return nodes(from, path).stream()
+                .map(node -> node.getTextContent().strip())
+                .toList();
     }
 
     private static List<Element> nodes(Element from, String path) {

@@ -40,7 +40,9 @@ final class Published {
         Published published = new Published();
         List<Path> poms;
         try (Stream<Path> files = Files.walk(Path.of(args[0]))) {
-            poms = files.filter(file -> file.toString().endsWith(".pom")).sorted().toList();
+            poms = files.filter(file -> file.toString().endsWith(".pom"))
+                    .sorted()
+                    .toList();
         }
         Set<String> found = new TreeSet<>();
         Set<String> listed = new TreeSet<>();
@@ -107,15 +109,16 @@ final class Published {
                     .map(entry -> entry.getName())
                     .filter(name -> name.endsWith(".class") && name.contains("/"))
                     .map(name -> name.substring(0, name.lastIndexOf('/')).replace('/', '.'))
-                    .forEach(name ->
-                            packages.computeIfAbsent(name, none -> new TreeSet<>()).add(artifact));
+                    .forEach(name -> packages.computeIfAbsent(name, none -> new TreeSet<>())
+                            .add(artifact));
         }
     }
 
     private void splitPackages() {
         Map<String, String> split = packages.entrySet().stream()
                 .filter(entry -> entry.getValue().size() > 1)
-                .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().toString()));
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().toString()));
         if (!split.equals(SPLIT)) {
             faults.add("packages in more than one jar: " + split + ", expected " + SPLIT);
         }

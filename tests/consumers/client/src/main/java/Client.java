@@ -40,7 +40,9 @@ public final class Client {
 
     private static void use(RaftClient client) {
         Keys<Long> keys = client.keys(Codec.int64());
-        keys.get("fence").retryWhen(Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(200))).block(SOON); // the server starts
+        keys.get("fence")
+                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(200)))
+                .block(SOON); // the server starts
         Long fence = client.coordination()
                 .lock("stock")
                 .hold(grant -> keys.put("fence", grant.fence()).thenReturn(grant.fence()))
