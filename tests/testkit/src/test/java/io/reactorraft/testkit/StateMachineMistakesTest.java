@@ -9,6 +9,7 @@ import io.reactorraft.harness.Campaigns;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,11 @@ import reactor.core.publisher.Mono;
 /** The five lines of the manual find the usual mistakes of a state machine, and name them. */
 class StateMachineMistakesTest {
     private static final int SEEDS = 100;
+
+    /** Counts its readings. A real clock ticks at another step in each run, and the step decides which check finds the mistake. */
+    private static final AtomicLong SLOW_CLOCK = new AtomicLong();
+
+    private static final int READINGS_A_SECOND = 20_000;
 
     /** A counter with one mistake, and what the test says of it. */
     enum Mistake {
@@ -74,7 +80,7 @@ class StateMachineMistakesTest {
         APPLY_ASKS_A_CLOCK_OF_SECONDS("apply() is not deterministic", () -> new Counter() {
             @Override
             public Long apply(Committed<Long> entry) {
-                value = System.currentTimeMillis() / 1_000;
+                value = SLOW_CLOCK.incrementAndGet() / READINGS_A_SECOND;
                 return 0L;
             }
         });
