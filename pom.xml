@@ -72,7 +72,8 @@
     <reactor-bom.version>2025.0.9</reactor-bom.version>
     <netty.version>4.2.22.Final</netty.version>
     <rsocket.version>1.1.5</rsocket.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf-4.version>4.36.2</protobuf-4.version>
+    <protobuf.version>${protobuf-4.version}</protobuf.version>
     <!-- Code that 3.25 generates runs on protobuf-java 3.25 and 4. -->
     <protoc.version>3.25.0</protoc.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>

@@ -14,6 +14,8 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.wal</module.name>
+    <!-- Its tests count garbage, and Protobuf 3.25 makes 32 bytes of it for each entry. tests/consumers runs the log on 3.25. -->
+    <protobuf.version>${protobuf-4.version}</protobuf.version>
     <surefire.jvm.flags>${chronicle.jvm.flags}</surefire.jvm.flags>
     <!-- Its tests mostly wait for the disk: two classes run at once, each in a JVM of its own. -->
     <forkCount>2</forkCount>
