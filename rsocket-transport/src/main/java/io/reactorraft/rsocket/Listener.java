@@ -9,6 +9,7 @@ import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.FrameGuard;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.rsocket.internal.frames.KeepAlive;
+import io.reactorraft.rsocket.internal.frames.QuietlyClosing;
 import io.reactorraft.rsocket.internal.network.FileHandles;
 import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.rsocket.internal.network.OwnName;
@@ -167,7 +168,7 @@ final class Listener {
                 .maxInboundPayloadSize(Dialler.maxPayloadBytes(wiring.config()))
                 .maxTimeToFirstFrame(wiring.config().handshakeTimeout())
                 .asConnectionAcceptor(FrameConnection.MAX_FRAME_BYTES)
-                .apply(connection)
+                .apply(new QuietlyClosing(connection))
                 .subscribe(null, error -> connection.fail(setupFailure(error)));
     }
 
