@@ -168,7 +168,8 @@ public interface RaftNode<C, R> {
 
     /**
      * Hands leadership to a voter (thesis §3.10). Works on any member. Completes once this node sees {@code toId} lead,
-     * at once if it leads already. Proposals fail with {@link RaftException.Overloaded} meanwhile.
+     * at once if it leads already. Proposals fail with {@link RaftException.Overloaded} meanwhile. With a {@link Discovery},
+     * a learner may be named, too: it gets a vote first.
      *
      * <p>Errors: {@link RaftException.Rejected} if there is no such voter; {@link RaftException.NotLeader} if no leader
      * is known, or another member took over; {@link RaftException.OutcomeUnknown} after two election timeouts: the old

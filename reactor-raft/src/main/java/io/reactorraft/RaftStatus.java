@@ -45,7 +45,7 @@ public record RaftStatus(
      * A part of the group's state ({@link RaftNodeBuilder#part}).
      *
      * @param version of its rules that the group follows; 0: the group has not begun with the part
-     * @param heldUpBy ids of the members that keep the group from the latest version that this node knows: they do not know it, or cannot
+     * @param heldUpBy ids of the members that keep the group from the latest version that this node wants: they do not know it, or cannot
      *     be reached
      */
     public record Part(String name, int version, List<String> heldUpBy) {}

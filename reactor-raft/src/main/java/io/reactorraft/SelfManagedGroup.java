@@ -1,5 +1,7 @@
 package io.reactorraft;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -31,6 +33,14 @@ public interface SelfManagedGroup {
      */
     default boolean waitsForSilentAddress() {
         return false;
+    }
+
+    /**
+     * For how long no other group than the present one has run, including the time in which all listed instances waited for the
+     * bootstrap. Empty if this instance did not wait with them. Never blocks.
+     */
+    default Optional<Duration> onlyGroupFor() {
+        return Optional.empty();
     }
 
     /**

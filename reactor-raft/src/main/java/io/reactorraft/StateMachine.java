@@ -106,6 +106,14 @@ public interface StateMachine<C, R> {
     }
 
     /**
+     * For a {@linkplain RaftNodeBuilder#part part}: the version up to which this member, as the leader, takes the group. A part that
+     * answers less than {@link #version} until somebody needs the new rules keeps the way back open for so long. Called on any thread.
+     */
+    default int wantedVersion() {
+        return version();
+    }
+
+    /**
      * Whether this is the program's first state machine: all versions before only elected a leader. Answer true if members may still run
      * such a version with release 0.1 or 0.2 of this library. These skip commands, and do not say that they have no
      * state machine. So a group without any command so far then takes none until all of them have been restarted. Later releases say it,

@@ -109,14 +109,14 @@ final class FirstSnapshot {
         int rules = knownToAll(SearchNote::getStateVersion);
         GroupState.Builder group =
                 GroupState.newBuilder().setRulesVersion(rules).setTakesCommands(rules > 0);
-        for (Part own : instance.machines().program().parts()) {
+        for (Part own : instance.machines().program().wantedParts()) {
             int version = knownToAll(note -> note.getPartsList().stream()
                     .filter(part -> part.getName().equals(own.getName()))
                     .mapToInt(Part::getVersion)
                     .findFirst()
                     .orElse(0));
             if (version > 0) {
-                group.addParts(part(own.getName(), version));
+                group.addParts(part(own.getName(), Math.min(version, own.getVersion())));
             }
         }
         return group;

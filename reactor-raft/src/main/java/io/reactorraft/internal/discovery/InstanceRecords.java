@@ -1,7 +1,8 @@
 package io.reactorraft.internal.discovery;
 
 /** What an instance knows across its memberships. Each component says on which threads it may be used. */
-record InstanceRecords(Listing listing, Waivers waivers, Readiness readiness, KeptMachines machines, Reports reports) {
+record InstanceRecords(
+        Listing listing, Waivers waivers, Readiness readiness, KeptMachines machines, Reports reports, GroupGap gap) {
 
     static InstanceRecords of(Instance instance) {
         Listing listing = new Listing(instance);
@@ -10,6 +11,7 @@ record InstanceRecords(Listing listing, Waivers waivers, Readiness readiness, Ke
                 new Waivers(instance, listing),
                 new Readiness(instance, listing),
                 new KeptMachines(instance),
-                new Reports(instance, listing));
+                new Reports(instance, listing),
+                new GroupGap());
     }
 }

@@ -12,6 +12,7 @@ import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.GroupOrigin;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -262,6 +263,11 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     @Override
     public boolean waitsForSilentAddress() {
         return records.reports().waitsForSilentAddress();
+    }
+
+    @Override
+    public Optional<Duration> onlyGroupFor() {
+        return records.gap().sinceItBegan(instance.nanoTime());
     }
 
     /** The status of the member, with the alarms of the search. */

@@ -99,6 +99,7 @@ final class Search {
         if (self.getPhase() == SearchNote.Phase.ENDS) {
             return null;
         }
+        records.gap().round(isListed, all, instance.nanoTime());
         Decision decision =
                 Answer.youngestGroup(all).map(group -> join(group, all)).orElse(null);
         if (decision != null) {
@@ -117,6 +118,7 @@ final class Search {
                     .toList());
         }
         hasDecided = true;
+        records.gap().end(instance.nanoTime());
         records.reports().waitsNoLonger();
         return decision;
     }

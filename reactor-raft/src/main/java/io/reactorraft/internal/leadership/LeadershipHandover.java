@@ -51,6 +51,9 @@ public final class LeadershipHandover {
     private @Nullable Long triedAsLearnerNanos;
     private int handoversWhileStalled;
     private boolean silent;
+    private @Nullable String nominee;
+    private long nomineeTerm;
+    private long nominatedNanos;
 
     public LeadershipHandover(NodeContext node, MemberDirectory members, NodeFitness health) {
         this.node = node;
@@ -164,10 +167,23 @@ public final class LeadershipHandover {
     /** Hands leadership to this voter. Answers why that cannot be, or null if it has begun. */
     public @Nullable RaftException to(RawNode core, String id) {
         RaftException objection = objectionTo(core, id);
-        if (objection == null) {
+        if (objection != null) {
+            return objection;
+        }
+        nominee = members.roster().voters().contains(id) || !node.settings().isSelfManaged() ? null : id;
+        nomineeTerm = core.term();
+        nominatedNanos = node.nanoTime();
+        if (nominee == null) {
             core.transferLeadership(id);
         }
-        return objection;
+        return null;
+    }
+
+    /** The learner of a self-managing group that is to get a vote, and then the leadership; null: none, or its time is over. */
+    public @Nullable String nominee(RawNode core) {
+        boolean isInTime = node.nanoTime() - nominatedNanos
+                < 2 * node.config().electionTimeout().toNanos();
+        return isInTime && nomineeTerm == core.term() ? nominee : null;
     }
 
     /** Why leadership cannot be handed to this member; null: it can. */
@@ -182,9 +198,8 @@ public final class LeadershipHandover {
             return new RaftException.Rejected(
                     "there is no member '" + id + "'; members: " + String.join(", ", new TreeSet<>(known.keySet())));
         }
-        if (heir.learner()) {
-            String advice = node.settings().isSelfManaged() ? "name a voter" : "promote it first";
-            return new RaftException.Rejected("'" + id + "' is a learner and cannot lead: " + advice);
+        if (heir.learner() && !node.settings().isSelfManaged()) {
+            return new RaftException.Rejected("'" + id + "' is a learner and cannot lead: promote it first");
         }
         return null;
     }

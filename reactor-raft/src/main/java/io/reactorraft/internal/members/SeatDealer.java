@@ -9,6 +9,7 @@ import io.reactorraft.core.StepOutcome;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.directory.MemberEntries;
+import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.members.Seats.Candidate;
 import io.reactorraft.internal.members.Seats.Health;
 import io.reactorraft.internal.peers.PeerWatch;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import reactor.core.publisher.MonoSink;
 
@@ -34,7 +36,7 @@ import reactor.core.publisher.MonoSink;
  * <ul>
  *   <li>It changes the members: adds newcomers as learners, notes who leaves, and removes learners that stop or are gone.
  *   <li>It changes the votes to those of {@link Seats}.
- *   <li>It hands leadership over, if it leaves itself ({@link Succession}).
+ *   <li>It hands leadership over, if it leaves itself or a learner is to lead ({@link Succession}).
  * </ul>
  *
  * <p>One change serves all requests that wait, so fifty instances join or leave as fast as one. A voter becomes a learner before it is
@@ -51,6 +53,7 @@ final class SeatDealer implements MemberChanges {
     private final MemberDirectory directory;
     private final PeerWatch peers;
     private final PlannedStop plannedStop;
+    private final LeadershipHandover handover;
     private final Attendance attendance;
     private final SeatRequests requests;
     private final Succession succession;
@@ -59,7 +62,13 @@ final class SeatDealer implements MemberChanges {
     private int farewellTicks;
     private boolean isUnderWay;
 
-    SeatDealer(NodeSettings settings, MemberDirectory directory, PeerWatch peers, PlannedStop plannedStop) {
+    SeatDealer(
+            NodeSettings settings,
+            MemberDirectory directory,
+            PeerWatch peers,
+            PlannedStop plannedStop,
+            LeadershipHandover handover) {
+        this.handover = handover;
         this.settings = settings;
         this.directory = directory;
         this.peers = peers;
@@ -114,6 +123,10 @@ final class SeatDealer implements MemberChanges {
                 !isUnderWay && farewellTicks == 0 && members.stream().noneMatch(this::mayTakeOver));
     }
 
+    private static boolean mayLead(Candidate member) {
+        return member.stage() == Stage.STAYS && member.health() == Health.CAUGHT_UP;
+    }
+
     private boolean mayTakeOver(Candidate member) {
         return !member.id().equals(settings.id()) && member.health().compareTo(Health.SILENT) < 0;
     }
@@ -129,9 +142,15 @@ final class SeatDealer implements MemberChanges {
             changeMembers(core, roster, members);
             return true;
         }
-        Set<String> voters = Seats.voters(members, settings.id(), settings.maxVoters());
+        Set<String> voters = new TreeSet<>(Seats.voters(members, settings.id(), settings.maxVoters()));
         Set<String> current = holdersOfLatestChange(core);
-        return succession.tick(core, heirs(members, voters, current), nowNanos)
+        List<String> heirs = heirs(members, voters, current);
+        String nominee = handover.nominee(core);
+        if (nominee != null && members.stream().anyMatch(each -> each.id().equals(nominee) && mayLead(each))) {
+            voters.add(nominee); // as the leader it deals the seats anew
+            heirs = roster.voters().contains(nominee) && current.contains(nominee) ? List.of(nominee) : heirs;
+        }
+        return succession.tick(core, heirs, nowNanos)
                 || changeVotes(core, roster, voters, current)
                 || changeMembers(core, roster, members);
     }

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands leadership over because this leader leaves its self-managing group.
+ * Hands leadership over because this leader leaves its self-managing group, or a learner is to lead.
  *
  * <p>The heir has often got its vote a moment ago, and does not campaign before it has applied that change. So the leader asks again
  * at each tick. A transfer keeps everybody from writing. So an attempt lasts half an election timeout, and then writes have as long.
@@ -41,7 +41,7 @@ final class Succession {
         } else if (!heirs.isEmpty() && (attempts == 0 || nowNanos - sinceNanos >= 2 * attemptNanos)) {
             heir = heirs.get(attempts++ % heirs.size());
             sinceNanos = nowNanos;
-            LOG.info("{} hands leadership to {}, because it leaves the group", settings.logPrefix(), heir);
+            LOG.info("{} hands leadership to {}", settings.logPrefix(), heir);
         }
         if (heir != null) {
             core.transferLeadership(heir);

@@ -51,11 +51,11 @@ public final class KnownRules {
         return Math.max(inForce, Math.min(known, leastOfOthers(Standing::getRulesVersion, id -> 0)));
     }
 
-    /** Parts that every member knows, in the latest version that all know, if that is not in force yet. */
+    /** Parts that every member knows, in the latest wanted version that all know, if that is not in force yet. */
     List<Part> partsToAll() {
         SortedMap<String, Integer> inForce = applied.get().parts();
         List<Part> news = new ArrayList<>();
-        for (Part own : applied.get().program().parts()) {
+        for (Part own : applied.get().program().wantedParts()) {
             int now = inForce.getOrDefault(own.getName(), 0);
             if (own.getVersion() > now) { // only then need anybody be asked
                 int ofOthers = leastOfOthers(each -> versionOf(own.getName(), each.getPartsList()), id -> 0);
@@ -100,7 +100,7 @@ public final class KnownRules {
                 .map(part -> new RaftStatus.Part(
                         part.getKey(),
                         part.getValue(),
-                        latest(part.getKey()) > part.getValue()
+                        versionOf(part.getKey(), applied.get().program().wantedParts()) > part.getValue()
                                 ? knowNoLater(part.getKey(), part.getValue())
                                 : List.of()))
                 .toList();

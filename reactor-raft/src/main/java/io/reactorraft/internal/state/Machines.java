@@ -37,7 +37,11 @@ public final class Machines<C, R> {
                         .setVersion(part.knownVersion())
                         .build())
                 .toList();
-        this.program = new Program(application.stateVersion(), application.isFirstStateMachine(), known);
+        this.program = new Program(
+                application.stateVersion(),
+                application.isFirstStateMachine(),
+                known,
+                name -> part(name, 0).wantedVersion());
     }
 
     /** One state machine, and no parts. */

@@ -63,7 +63,13 @@ public final class PartState {
         return knownVersion;
     }
 
-    /** The same, as snapshots and first members note it; 0: there is no state machine. */
+    /** The version up to which this program takes its group now. */
+    int wantedVersion() {
+        return Math.max(
+                RuntimeState.FIRST_RULES, Math.min(knownVersion, machine.state().wantedVersion()));
+    }
+
+    /** The known version, as snapshots and first members note it; 0: there is no state machine. */
     int stateVersion() {
         return isPresent() ? knownVersion : 0;
     }

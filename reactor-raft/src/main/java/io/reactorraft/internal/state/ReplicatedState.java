@@ -186,8 +186,8 @@ public final class ReplicatedState {
         GroupState.Builder group =
                 runtime.capture().setStateVersion(application.stateVersion()).setHadCommands(application.hasCommands());
         group.getPartsBuilderList()
-                .forEach(part ->
-                        part.setStateVersion(machines.part(part.getName(), 0).knownVersion()));
+                .forEach(part -> part.setStateVersion(Math.max(
+                        part.getVersion(), machines.part(part.getName(), 0).wantedVersion())));
         GroupState sessions =
                 GroupState.newBuilder().addAllSessions(group.getSessionsList()).build();
         group.clearSessions().setSessionBytes(sessions.getSerializedSize());
