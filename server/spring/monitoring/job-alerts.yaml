@@ -1,13 +1,30 @@
-# An alert rule for Prometheus, for applications whose group remembers jobs. Give each application a job or a namespace of its own.
-# server/docs/embedding/jobs.md explains the meter.
+# Alert rules for Prometheus, for applications whose group remembers jobs. Give each application a job or a namespace of its own.
+# server/docs/embedding/job-monitoring.md explains the meters.
 groups:
   - name: reactor-raft-jobs
     rules:
       # The least value counts: an instance that is cut off does not see the runs of the others.
+      # "(others)" stands for other jobs on each instance, so its highest value counts.
       - alert: RaftJobIsOverdue
-        expr: min by (job, namespace, job_id) (raft_job_overdue_seconds) > 300
+        expr: >-
+          min by (job, namespace, job_id) (raft_job_overdue_seconds{job_id!="(others)"}) > 300
+          or max by (job, namespace, job_id) (raft_job_overdue_seconds{job_id="(others)"}) > 300
         labels:
           severity: page
         annotations:
           summary: "The job {{ $labels.job_id }} of {{ $labels.job }} is overdue by {{ $value | humanizeDuration }}"
-          action: Look at /actuator/raftjobs. An open run holds the next firing back, and without an answer the group lacks a majority.
+          action: >-
+            Look at /actuator/raftjobs. Without an answer the group lacks a majority. An open run of this job or another may hang.
+            If the leader lacks the job, give the job a leadership of its own.
+      # The second term is for a new instance, which may report a firing before its first scrape.
+      - alert: RaftJobLostAFiring
+        expr: >-
+          count by (job, namespace, job_id, outcome) (
+          increase(raft_job_firings_total{outcome=~"failed|broken_off|missed|unknown"}[15m]) > 0
+          or (raft_job_firings_total{outcome=~"failed|broken_off|missed|unknown"} > 0
+          unless last_over_time(raft_job_firings_total[1d] offset 15m)))
+        labels:
+          severity: ticket
+        annotations:
+          summary: "A firing of the job {{ $labels.job_id }} of {{ $labels.job }} has the outcome {{ $labels.outcome }}"
+          action: Look at the last run in /actuator/raftjobs. If the work is still to be done, post to /actuator/raftjobs/run.

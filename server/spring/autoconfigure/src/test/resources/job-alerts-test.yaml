@@ -16,4 +16,26 @@ tests:
           - exp_labels: {severity: page, job: orders, job_id: invoices.send}
             exp_annotations:
               summary: The job invoices.send of orders is overdue by 6m 0s
-              action: Look at /actuator/raftjobs. An open run holds the next firing back, and without an answer the group lacks a majority.
+              action: >-
+                Look at /actuator/raftjobs. Without an answer the group lacks a majority. An open run of this job or another may hang.
+                If the leader lacks the job, give the job a leadership of its own.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_job_firings_total{job="orders", instance="a", job_id="mail", outcome="failed"}', values: 0x20 1x40}
+      - {series: 'raft_job_firings_total{job="orders", instance="a", job_id="mail", outcome="merged"}', values: 0+1x60}
+      # A new instance has reported the run before its first scrape.
+      - {series: 'raft_job_firings_total{job="orders", instance="b", job_id="export", outcome="broken_off"}', values: _x21 1x40}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: RaftJobLostAFiring, exp_alerts: []}
+      - eval_time: 22m
+        alertname: RaftJobLostAFiring
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: orders, job_id: mail, outcome: failed}
+            exp_annotations:
+              summary: A firing of the job mail of orders has the outcome failed
+              action: Look at the last run in /actuator/raftjobs. If the work is still to be done, post to /actuator/raftjobs/run.
+          - exp_labels: {severity: ticket, job: orders, job_id: export, outcome: broken_off}
+            exp_annotations:
+              summary: A firing of the job export of orders has the outcome broken_off
+              action: Look at the last run in /actuator/raftjobs. If the work is still to be done, post to /actuator/raftjobs/run.
+      - {eval_time: 40m, alertname: RaftJobLostAFiring, exp_alerts: []}

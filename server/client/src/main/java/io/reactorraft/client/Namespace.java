@@ -68,7 +68,9 @@ final class Namespace {
             case INSTANCES -> named.getInstancesBuilder().setClients(true).setPrefix(prefix);
             case JOB -> named.setJob(prefix + query.getJob());
             case SURPLUS -> named.setSurplus(prefix + query.getSurplus());
-            case LIST -> named.getListBuilder().setPrefix(prefix); // the server strips it from the list
+            case LIST ->
+                named.getListBuilder()
+                        .setPrefix(prefix + query.getList().getPrefix()); // the server strips it from the list
             case SESSION, SUBJECT_NOT_SET -> {}
             default -> throw new AssertionError("a client does not ask for " + query.getSubjectCase());
         }

@@ -19,14 +19,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** What an operator asks, as queries and commands. */
 final class BackendAdmin implements CoordinationAdmin {
+    private static final int FORGET_TRIES = 3;
+    private static final Duration FORGET_PAUSE = Duration.ofMillis(500);
+
     private final Backend backend;
+    private final JobCommands commands;
     private final Workers workers;
 
-    BackendAdmin(Backend backend, Workers workers) {
+    BackendAdmin(Backend backend, JobCommands commands, Workers workers) {
+        this.commands = commands;
         this.backend = backend;
         this.workers = workers;
     }
@@ -34,6 +40,25 @@ final class BackendAdmin implements CoordinationAdmin {
     @Override
     public Mono<Listing<JobStatus>> jobs() {
         return list(ListQuery.Subject.JOBS, Answer::getJobsList, BackendAdmin::job);
+    }
+
+    @Override
+    public Mono<Listing<JobStatus>> jobsAfter(String id) {
+        return list(Queries.jobsAfter(id), Answer::getJobsList, BackendAdmin::job);
+    }
+
+    /** The version rises a moment after the request for it, and a leadership is free a moment after the end of its job. */
+    @Override
+    public Mono<Boolean> forget(String job) {
+        JobCommand forget = JobCommand.newBuilder().setId(job).setForget(true).build();
+        Mono<Result> forgotten = commands.propose(JobCommands.WANT_THIRD_RULES)
+                .filter(result -> result.getJob().getThirdRules())
+                .flatMap(inForce -> commands.propose(forget))
+                .filter(result -> !result.getJob().hasJob());
+        return Flux.range(0, FORGET_TRIES)
+                .concatMap(before -> forgotten.delaySubscription(FORGET_PAUSE.multipliedBy(before), workers.owner()))
+                .hasElements()
+                .publishOn(workers.signals());
     }
 
     @Override
@@ -56,6 +81,10 @@ final class BackendAdmin implements CoordinationAdmin {
         Query query = Query.newBuilder()
                 .setList(ListQuery.newBuilder().setSubject(subject))
                 .build();
+        return list(query, items, convert);
+    }
+
+    private <M, T> Mono<Listing<T>> list(Query query, Function<Answer, List<M>> items, Function<M, T> convert) {
         return backend.ask(query, Consistency.LINEARIZABLE)
                 .publishOn(workers.signals())
                 .map(answer ->

@@ -16,6 +16,20 @@ public interface CoordinationAdmin {
     /** The jobs that the group remembers, by id. */
     Mono<Listing<JobStatus>> jobs();
 
+    /** The next 1,000 jobs, whose ids come after this one. Servers of release 0.4 refuse that. */
+    default Mono<Listing<JobStatus>> jobsAfter(String id) {
+        return Mono.error(new UnsupportedOperationException(getClass().getName() + " lists only the first jobs"));
+    }
+
+    /**
+     * Has the group forget a job now, and not 7 days after its last instance. The group goes on to version 3 of its rules for this.
+     *
+     * @return false if the job stays: a run is open, an instance has the leadership named as the job, or a member lacks version 3
+     */
+    default Mono<Boolean> forget(String job) {
+        return Mono.just(false);
+    }
+
     /** The locks that are held, by name. A run of a job holds the lock "ID (run)". */
     Mono<Listing<HeldName>> locks();
 

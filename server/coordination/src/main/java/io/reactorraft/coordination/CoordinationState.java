@@ -5,9 +5,6 @@ import static io.reactorraft.coordination.Results.done;
 import static io.reactorraft.coordination.Results.refused;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
@@ -28,7 +25,6 @@ import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.serving.ServedState;
 import io.reactorraft.coordination.store.SortedTree;
 import io.reactorraft.coordination.store.Versioned;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -51,8 +47,8 @@ import reactor.core.publisher.Mono;
  * <p>Whoever changes what a command does adds a version to {@link Rules}.
  */
 final class CoordinationState implements ServedState {
-    private static final Codec<Command> COMMANDS = codec(Command.parser());
-    private static final Codec<Result> RESULTS = codec(Result.parser());
+    private static final Codec<Command> COMMANDS = MessageCodecs.of(Command.parser());
+    private static final Codec<Result> RESULTS = MessageCodecs.of(Result.parser());
 
     private final Numbers numbers = new Numbers();
     private final TreeMap<Long, OwnerSession> sessions = new TreeMap<>();
@@ -118,8 +114,13 @@ final class CoordinationState implements ServedState {
         }
 
         @Override
-        public void jobChanged() {
-            changed();
+        public boolean hasLeader(String leadership) {
+            return leaderships.get(leadership) != null;
+        }
+
+        @Override
+        public void jobChanged(String id) {
+            listeners.forEach(each -> each.jobChanged(id));
         }
     }
 
@@ -199,6 +200,11 @@ final class CoordinationState implements ServedState {
     }
 
     @Override
+    public int wantedVersion() {
+        return jobs.wantedVersion();
+    }
+
+    @Override
     public Codec<Command> commandCodec() {
         return COMMANDS;
     }
@@ -226,7 +232,7 @@ final class CoordinationState implements ServedState {
             case ACQUIRE -> acquire(command.getAcquire());
             case RELEASE -> release(command.getRelease());
             case PUT -> put(command.getPut());
-            case JOB -> host.rules == Rules.FIRST ? Results.FIRST_RULES : jobs.apply(command.getJob());
+            case JOB -> host.rules == Rules.FIRST ? Results.FIRST_RULES : jobs.apply(command.getJob(), host.rules);
             case FREE -> host.rules == Rules.FIRST ? Results.FIRST_RULES : free(command.getFree());
             case BATCH -> takesBatches ? Batches.apply(command.getBatch(), this::apply) : Results.FIRST_RULES;
             case CHANGE_NOT_SET -> throw unknown(command);
@@ -479,15 +485,5 @@ final class CoordinationState implements ServedState {
             throw new RaftException.Rejected(
                     what + " has 1 to " + Limits.MAX_NAME + " characters, got " + text.length());
         }
-    }
-
-    private static <T extends MessageLite> Codec<T> codec(Parser<T> parser) {
-        return Codec.of(message -> ByteBuffer.wrap(message.toByteArray()), bytes -> {
-            try {
-                return parser.parseFrom(bytes);
-            } catch (InvalidProtocolBufferException unreadable) {
-                throw new UncheckedIOException("a command or result of the coordination cannot be read", unreadable);
-            }
-        });
     }
 }

@@ -37,4 +37,9 @@ public interface Election {
         return Flux.error(
                 new UnsupportedOperationException("this implementation of Election does not know the fencing token"));
     }
+
+    /** Whether an instance waits for the leadership while another has it: now, then at each change. */
+    default Flux<Boolean> contested() {
+        return Flux.just(false);
+    }
 }

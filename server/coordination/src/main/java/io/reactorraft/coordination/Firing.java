@@ -8,7 +8,12 @@ import java.time.Instant;
  * @param job the id of the job
  * @param scheduledTime when the firing was due; of several that were merged, the latest
  * @param fencingToken higher than that of every earlier run and grant. Hand it to whatever the job writes to
- * @param attempt 1, and one more for each repeat of a run that was broken off
+ * @param attempt 1, and one more for each repeat of a run that was broken off, and for each retry of one that failed
  * @param manual whether an operator asked for the run. Then the scheduled time is that of the request
  */
-public record Firing(String job, Instant scheduledTime, long fencingToken, int attempt, boolean manual) {}
+public record Firing(String job, Instant scheduledTime, long fencingToken, int attempt, boolean manual) {
+    /** The first attempt for this time, with the token 1. For tests. */
+    public static Firing of(String job, Instant scheduledTime) {
+        return new Firing(job, scheduledTime, 1, 1, false);
+    }
+}

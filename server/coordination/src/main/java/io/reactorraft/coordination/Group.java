@@ -3,6 +3,8 @@ package io.reactorraft.coordination;
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,11 @@ interface Group {
 
     /** As {@link io.reactorraft.SelfManagedGroup#onMembershipEnd}. A node with fixed members has one membership. */
     default void onMembershipEnd(Supplier<Mono<Void>> cancelWork) {}
+
+    /** As {@link io.reactorraft.coordination.backend.Backend#onlyGroupFor}. */
+    default Optional<Duration> onlyGroupFor() {
+        return Optional.empty();
+    }
 
     /** Errors: as {@link io.reactorraft.RaftNode#propose}. */
     Mono<Result> propose(Command command);

@@ -1,9 +1,13 @@
 package io.reactorraft.coordination;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** What {@link Coordination#schedule} needs to know of a job. Immutable: each method answers a changed copy. */
 public final class Job {
@@ -13,6 +17,9 @@ public final class Job {
     /** How often a run that was broken off may be repeated. */
     public static final int MAX_REPEATS = 10;
 
+    /** How often a run that has failed may be tried again. */
+    public static final int MAX_RETRIES = 100;
+
     /** Longer than a deployment, and too short to move a night's work into the day. */
     private static final Duration DEFAULT_LATENESS = Duration.ofHours(1);
 
@@ -21,23 +28,35 @@ public final class Job {
 
     private static final Duration ANY_LATENESS = Duration.ofDays(1_000 * 365L);
 
+    /** Timers count in nanoseconds. */
+    private static final Duration LONGEST_TIMEOUT = Duration.ofDays(100 * 365L);
+
     private final String id;
     private final Schedule schedule;
     private final Ownership ownership;
-    private final Publisher<?> stop;
-    private final Duration lateness;
-    private final int repeats;
+    private final Hooks hooks;
+    private final Times times;
+    private final Attempts attempts;
 
     /** @param given null: whoever has the leadership owns the job */
     record Ownership(String leadership, @Nullable Publisher<Boolean> given) {}
 
-    private Job(String id, Schedule schedule, Ownership ownership, Publisher<?> stop, Duration lateness, int repeats) {
+    /** What ties the job to its instance. */
+    record Hooks(Publisher<Boolean> ready, Publisher<?> stop, Supplier<? extends JobTurn> turns) {
+        private static final Hooks NONE = new Hooks(Mono.just(true), Flux.never(), () -> () -> Mono.just(true));
+    }
+
+    private record Times(Duration lateness, @Nullable Duration timeout) {}
+
+    private record Attempts(int repeats, int retries, Duration retryDelay) {}
+
+    private Job(String id, Schedule schedule, Ownership ownership, Hooks hooks, Times times, Attempts attempts) {
         this.id = id;
         this.schedule = schedule;
         this.ownership = ownership;
-        this.stop = stop;
-        this.lateness = lateness;
-        this.repeats = repeats;
+        this.hooks = hooks;
+        this.times = times;
+        this.attempts = attempts;
     }
 
     /**
@@ -49,7 +68,13 @@ public final class Job {
         requireLength("the id of a job", id, MAX_ID);
         requireLength("the description of a schedule", schedule.description(), Limits.MAX_JOB_TEXT);
         Duration lateness = schedule instanceof Interval ? ANY_LATENESS : DEFAULT_LATENESS;
-        return new Job(id, schedule, new Ownership(id, null), Flux.never(), lateness, 0);
+        return new Job(
+                id,
+                schedule,
+                new Ownership(id, null),
+                Hooks.NONE,
+                new Times(lateness, null),
+                new Attempts(0, 0, Duration.ZERO));
     }
 
     /**
@@ -58,7 +83,7 @@ public final class Job {
      */
     public Job ownedBy(String leadership) {
         requireLength("the name of a leadership", leadership, Limits.MAX_NAME);
-        return new Job(id, schedule, new Ownership(leadership, null), stop, lateness, repeats);
+        return new Job(id, schedule, new Ownership(leadership, null), hooks, times, attempts);
     }
 
     /**
@@ -67,7 +92,7 @@ public final class Job {
      * publisher completes, the job ends as with {@link #until}.
      */
     public Job ownedWhile(Publisher<Boolean> owns) {
-        return new Job(id, schedule, new Ownership(id, owns), stop, lateness, repeats);
+        return new Job(id, schedule, new Ownership(id, owns), hooks, times, attempts);
     }
 
     /**
@@ -75,7 +100,20 @@ public final class Job {
      * end, records its outcome, and gives the leadership back. Then the Flux of {@link Coordination#schedule} completes.
      */
     public Job until(Publisher<?> signal) {
-        return new Job(id, schedule, ownership, signal, lateness, repeats);
+        return with(new Hooks(hooks.ready, signal, hooks.turns));
+    }
+
+    /**
+     * This instance stands for the job only while the latest value is true. Before that, the group knows the job already, so firings are
+     * made up. After false an open run goes on, and the instance then gives the leadership back.
+     */
+    public Job readyWhile(Publisher<Boolean> ready) {
+        return with(new Hooks(ready, hooks.stop, hooks.turns));
+    }
+
+    /** For work that needs a thread of a pool: each firing is claimed only once a new turn has begun. */
+    public Job inTurns(Supplier<? extends JobTurn> turns) {
+        return with(new Hooks(hooks.ready, hooks.stop, turns));
     }
 
     /**
@@ -87,8 +125,23 @@ public final class Job {
             throw new IllegalArgumentException("the lateness of a job cannot be negative, got " + limit);
         }
         Duration atLeast = limit.compareTo(MIN_LATENESS) < 0 ? MIN_LATENESS : limit;
-        return new Job(
-                id, schedule, ownership, stop, atLeast.compareTo(ANY_LATENESS) > 0 ? ANY_LATENESS : atLeast, repeats);
+        return with(new Times(capped(atLeast), times.timeout));
+    }
+
+    /**
+     * A run that takes longer is cancelled, and has failed with a {@link java.util.concurrent.TimeoutException}. That is reported at
+     * once. The run stays open until the work has ended, or an operator frees its lock. Default: no limit.
+     */
+    public Job timeout(Duration limit) {
+        if (limit.isNegative() || limit.isZero()) {
+            throw new IllegalArgumentException("the timeout of a job must be more than zero, got " + limit);
+        }
+        return with(new Times(times.lateness, limit.compareTo(LONGEST_TIMEOUT) > 0 ? LONGEST_TIMEOUT : limit));
+    }
+
+    /** How long a run may take; empty: no limit. */
+    public Optional<Duration> timeout() {
+        return Optional.ofNullable(times.timeout);
     }
 
     /** A run that was broken off is repeated, up to so many times: 0, the default, to {@link #MAX_REPEATS}. A run that failed is not. */
@@ -96,7 +149,39 @@ public final class Job {
         if (times < 0 || times > MAX_REPEATS) {
             throw new IllegalArgumentException("a run is repeated 0 to " + MAX_REPEATS + " times, got " + times);
         }
-        return new Job(id, schedule, ownership, stop, lateness, times);
+        return with(new Attempts(times, attempts.retries, attempts.retryDelay));
+    }
+
+    /**
+     * A run that has failed is tried again after the delay, by whoever owns the job then. Later firings wait for the retries. The group
+     * goes on to version 3 of its rules for this, which members of release 0.4 do not know.
+     *
+     * @param times 0, the default, to {@link #MAX_RETRIES}
+     */
+    public Job retries(int times, Duration delay) {
+        if (times < 0 || times > MAX_RETRIES) {
+            throw new IllegalArgumentException("a run is tried again 0 to " + MAX_RETRIES + " times, got " + times);
+        }
+        if (delay.isNegative()) {
+            throw new IllegalArgumentException("the delay of a retry cannot be negative, got " + delay);
+        }
+        return with(new Attempts(attempts.repeats, times, capped(delay)));
+    }
+
+    private Job with(Hooks changed) {
+        return new Job(id, schedule, ownership, changed, times, attempts);
+    }
+
+    private Job with(Times changed) {
+        return new Job(id, schedule, ownership, hooks, changed, attempts);
+    }
+
+    private Job with(Attempts changed) {
+        return new Job(id, schedule, ownership, hooks, times, changed);
+    }
+
+    private static Duration capped(Duration time) {
+        return time.compareTo(ANY_LATENESS) > 0 ? ANY_LATENESS : time;
     }
 
     public String id() {
@@ -111,16 +196,24 @@ public final class Job {
         return ownership;
     }
 
-    Publisher<?> stopSignal() {
-        return stop;
+    Hooks hooks() {
+        return hooks;
     }
 
     long latenessMillis() {
-        return lateness.toMillis();
+        return times.lateness.toMillis();
     }
 
     int maxRepeats() {
-        return repeats;
+        return attempts.repeats;
+    }
+
+    int maxRetries() {
+        return attempts.retries;
+    }
+
+    long retryMillis() {
+        return attempts.retryDelay.toMillis();
     }
 
     private static void requireLength(String what, String text, int max) {
@@ -132,5 +225,19 @@ public final class Job {
     @Override
     public String toString() {
         return id + " (" + schedule.description() + ")";
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Job job && fields().equals(job.fields());
+    }
+
+    @Override
+    public int hashCode() {
+        return fields().hashCode();
+    }
+
+    private List<Object> fields() {
+        return List.of(id, schedule, ownership, hooks, times, attempts);
     }
 }

@@ -30,7 +30,7 @@ public record JobEvent(
         BEGAN,
         /** A run has completed. The duration is that of the run. */
         SUCCEEDED,
-        /** A run has ended with an error. The duration is that of the run. */
+        /** A run has ended with an error, or has exceeded its timeout. The duration is that of the run. */
         FAILED,
         /** A run was cancelled, or its owner died. Whoever owns the job next reports it. */
         BROKEN_OFF,

@@ -18,6 +18,8 @@ final class JobEvents {
     private final String job;
     private final Consumer<JobEvent> subscriber;
 
+    private volatile long warnedOfSince;
+
     JobEvents(String job, Consumer<JobEvent> subscriber) {
         this.job = job;
         this.subscriber = subscriber;
@@ -36,6 +38,23 @@ final class JobEvents {
         tell(kind, run.getFirst(), run.getScheduled(), 1, duration, error);
     }
 
+    void timedOut(StoredRun run, Duration limit, Throwable error) {
+        LOG.warn(
+                "The run of the job '{}' has exceeded its timeout of {}. It stays open until its work ends, or the lock '{}' is freed",
+                job,
+                limit,
+                JobMemory.lockOf(job));
+        tell(Kind.FAILED, run, limit, error);
+    }
+
+    void unknown(StoredRun run) {
+        LOG.warn(
+                "The group does not know how the run of the job '{}' for {} has ended",
+                job,
+                Instant.ofEpochMilli(run.getScheduled()));
+        tell(Kind.UNKNOWN, run, Duration.ZERO, null);
+    }
+
     /** @param before the job to which the pass was applied */
     void passed(JobPass pass, StoredJob before) {
         if (pass.getWhy() == JobPass.Why.BROKEN_OFF_REPORTED) {
@@ -48,15 +67,20 @@ final class JobEvents {
             tell(Kind.BROKEN_OFF, run, Duration.ZERO, null);
             return;
         }
+        if (pass.getCount() == 0) {
+            return; // a firing was postponed
+        }
         Kind kind = Kind.valueOf(pass.getWhy().name());
         Instant last = Instant.ofEpochMilli(pass.getLast());
         if (kind == Kind.MISSED) {
             LOG.warn("The job '{}' has missed {} firings, the last at {}", job, pass.getCount(), last);
-        } else if (kind == Kind.UNKNOWN && pass.getNext() >= before.getSince()) { // the last of them
+        } else if (kind == Kind.UNKNOWN && before.getSince() != warnedOfSince) {
+            warnedOfSince = before.getSince();
             LOG.warn(
-                    "The group does not know whether the job '{}' ran at {} and before, and does not make up for it",
+                    "The group does not know whether the job '{}' ran at {}, since its memory begins at {}. It does not make up for that firing",
                     job,
-                    last);
+                    Instant.ofEpochMilli(before.getNext()),
+                    Instant.ofEpochMilli(before.getSince()));
         }
         tell(kind, before.getNext(), pass.getLast(), pass.getCount(), Duration.ZERO, null);
     }

@@ -2,19 +2,21 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.backend.Candidate;
 import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.Query;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
-import reactor.util.retry.Retry;
 
 /**
  * The leaderships under which the jobs of this process run. It gives one up, between two runs, if a waiting instance has at least two
@@ -28,6 +30,9 @@ final class JobLeaderships {
     /** Between looks at a leadership that should move, and that other work holds. */
     private static final Duration LOOK_PAUSE = Duration.ofSeconds(5);
 
+    /** Leaderships of which the process asks at a time whether they should move. Each change of any leadership costs a read for each. */
+    static final int MAX_WATCHED = 16;
+
     private static final Logger LOG = LoggerFactory.getLogger(JobLeaderships.class);
 
     private final Backend backend;
@@ -36,23 +41,32 @@ final class JobLeaderships {
     private final JobThread thread;
     private final Map<String, Standing> standings = new LinkedHashMap<>();
     private final Disposable.Swap nextLook = Disposables.swap();
+    private final Map<Standing, Disposable> watched = new LinkedHashMap<>();
+    private final Set<Standing> unwatched = new LinkedHashSet<>(); // led, in the order in which they get a watch
+    private boolean rotates;
     private boolean moves;
 
     /** This process as a candidate for one leadership. */
-    private static final class Standing {
+    private final class Standing {
         private final String name;
         private final List<JobRunner> jobs = new ArrayList<>();
-        private final Disposable.Swap candidacy = Disposables.swap();
+        private final Candidate candidate;
         private long fence; // 0: it does not lead
         private boolean isSurplus;
 
         Standing(String name) {
             this.name = name;
+            this.candidate = new Candidate(
+                    name, leaderships.run(name, grant -> whileLeading(this, grant.fence())), workers.owner());
         }
 
         void lead(long granted) {
             fence = granted;
-            isSurplus = false;
+            unwatch(this);
+            if (granted != 0) {
+                unwatched.add(this);
+            }
+            watchNext();
             List.copyOf(jobs).forEach(job -> job.own(granted != 0));
         }
 
@@ -76,7 +90,7 @@ final class JobLeaderships {
         Standing standing = standings.computeIfAbsent(name, Standing::new);
         standing.jobs.add(job);
         if (standing.jobs.size() == 1) {
-            stand(standing);
+            standing.candidate.stand();
         }
         job.own(standing.fence != 0);
     }
@@ -85,37 +99,47 @@ final class JobLeaderships {
         Standing standing = standings.get(name);
         if (standing != null && standing.jobs.remove(job) && standing.jobs.isEmpty()) {
             standings.remove(name);
-            standing.candidacy.dispose();
+            standing.candidate.withdraw();
         }
     }
 
-    private void stand(Standing standing) {
-        if (standing.candidacy.isDisposed()) {
-            return;
+    private void watchNext() {
+        while (watched.size() < MAX_WATCHED && !unwatched.isEmpty()) {
+            Standing next = unwatched.iterator().next();
+            unwatched.remove(next);
+            long fence = next.fence;
+            watched.put(
+                    next,
+                    backend.follow(surplus(next))
+                            .onErrorComplete() // the jobs run, and stay where they are
+                            .subscribe(answer -> thread.execute(() -> hear(next, fence, answer.getSurplus()))));
         }
-        standing.candidacy.update(leaderships
-                .run(standing.name, grant -> lead(standing, grant.fence()))
-                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, LOOK_PAUSE)
-                        .scheduler(workers.owner())
-                        .doBeforeRetry(retry -> warnOnce(standing, retry)))
-                .subscribe());
-    }
-
-    /** The cause may last for days, as an upgrade of the servers does. */
-    private static void warnOnce(Standing standing, Retry.RetrySignal retry) {
-        if (retry.totalRetries() == 0) {
-            LOG.warn(
-                    "This instance cannot campaign for the leadership '{}', and keeps trying: {}",
-                    standing.name,
-                    retry.failure().getMessage());
+        if (!rotates && !unwatched.isEmpty()) {
+            rotates = true;
+            thread.after(LOOK_PAUSE, this::rotate);
         }
     }
 
-    private Flux<Answer> lead(Standing standing, long fence) {
-        return backend.follow(surplus(standing))
-                .onErrorComplete() // the jobs run, and stay where they are
-                .doOnNext(answer -> thread.execute(() -> hear(standing, fence, answer.getSurplus())))
-                .concatWith(Flux.never())
+    private void rotate() {
+        rotates = false;
+        for (Standing each : List.copyOf(watched.keySet())) {
+            unwatch(each);
+            unwatched.add(each);
+        }
+        watchNext();
+    }
+
+    private void unwatch(Standing standing) {
+        standing.isSurplus = false;
+        unwatched.remove(standing);
+        Disposable watch = watched.remove(standing);
+        if (watch != null) {
+            watch.dispose();
+        }
+    }
+
+    private Flux<Object> whileLeading(Standing standing, long fence) {
+        return Flux.never()
                 .doFirst(() -> thread.execute(() -> standing.lead(fence)))
                 .doFinally(end -> thread.execute(() -> {
                     if (standing.fence == fence) {
@@ -140,7 +164,7 @@ final class JobLeaderships {
         if (moves) {
             return;
         }
-        for (Standing standing : standings.values()) {
+        for (Standing standing : watched.keySet()) {
             if (!standing.isSurplus) {
                 continue;
             }
@@ -168,13 +192,10 @@ final class JobLeaderships {
         if (leaves) {
             LOG.info("This instance hands the leadership '{}' to an instance that has fewer", standing.name);
             standing.lead(0);
-            standing.candidacy.update(null);
+            standing.candidate.stepAside(MOVE_PAUSE);
         }
         standing.holdBack(false);
         thread.after(MOVE_PAUSE, () -> {
-            if (leaves) {
-                stand(standing);
-            }
             moves = false;
             spread();
         });

@@ -2,14 +2,13 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.backend.Backend;
-import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.JobCommand;
-import io.reactorraft.coordination.proto.Query;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.StoredJob;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
@@ -20,10 +19,12 @@ final class JobLink {
 
     private final String id;
     private final Backend backend;
+    private final JobCommands commands;
+    private final JobChanges changes;
     private final Workers workers;
 
-    /** The answer to a command, and when it came. */
-    record Reply(Result result, JobClock clock) {
+    /** The answer to a command, when it came, and when the command was sent. */
+    record Reply(Result result, JobClock clock, long sentAtNanos) {
 
         boolean isDone() {
             return result.getOutcome() == Result.Outcome.DONE;
@@ -34,6 +35,10 @@ final class JobLink {
             return result.hasJob();
         }
 
+        boolean hasThirdRules() {
+            return result.getJob().getThirdRules();
+        }
+
         /** Null: the group knows no such job. */
         @Nullable
         StoredJob job() {
@@ -41,7 +46,9 @@ final class JobLink {
         }
     }
 
-    JobLink(String id, Backend backend, Workers workers) {
+    JobLink(String id, Backend backend, JobCommands commands, JobChanges changes, Workers workers) {
+        this.commands = commands;
+        this.changes = changes;
         this.id = id;
         this.backend = backend;
         this.workers = workers;
@@ -53,11 +60,12 @@ final class JobLink {
 
     /** Tries once. */
     Mono<Reply> send(JobCommand.Builder command) {
-        return backend.ready()
-                .then(Mono.defer(() -> backend.propose(
-                        Commands.job(command.setId(id).setInstance(backend.id()).build()))))
-                .map(result ->
-                        new Reply(result, JobClock.told(workers, result.getJob().getTime())));
+        return backend.ready().then(Mono.defer(() -> {
+            long sent = workers.nanoTime().getAsLong();
+            return commands.propose(command.setId(id).setInstance(backend.id()).build())
+                    .map(result -> new Reply(
+                            result, JobClock.told(workers, result.getJob().getTime()), sent));
+        }));
     }
 
     /** Tries until the group answers or rejects. */
@@ -68,8 +76,13 @@ final class JobLink {
                         .scheduler(workers.owner()));
     }
 
-    /** The revision of the job, now and after changes that its owner did not make; 0: the group knows no such job. */
-    Flux<Long> revisions() {
-        return backend.follow(Query.newBuilder().setJob(id).build()).map(Answer::getJobRevision);
+    /** A later reply tells whether the group has gone on to that version. */
+    void wantThirdRules() {
+        commands.propose(JobCommands.WANT_THIRD_RULES).onErrorComplete().subscribe();
+    }
+
+    /** As {@link JobChanges#follow}, and on its thread. */
+    Disposable follow(LongConsumer told) {
+        return changes.follow(id, told);
     }
 }

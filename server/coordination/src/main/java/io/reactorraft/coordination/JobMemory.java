@@ -46,6 +46,7 @@ final class JobMemory {
             Long.MAX_VALUE; // no job was seen earlier; only saves work, so replicas may differ in it
     private long since;
     private boolean beginsAnew;
+    private volatile int wantedVersion = 2; // no part of the state: a job asks again until the version is in force
 
     /** What the jobs need of the state that they are part of. */
     interface Host {
@@ -56,8 +57,10 @@ final class JobMemory {
 
         boolean isHeld(String lock, long fence);
 
-        /** A job has changed, and its owner did not change it. */
-        void jobChanged();
+        boolean hasLeader(String leadership);
+
+        /** A job has changed, and its owner may not know. */
+        void jobChanged(String id);
     }
 
     JobMemory(Host host) {
@@ -84,15 +87,24 @@ final class JobMemory {
         return beginsAnew;
     }
 
-    Result apply(JobCommand command) {
+    /** As {@link io.reactorraft.StateMachine#wantedVersion}. On any thread. */
+    int wantedVersion() {
+        return wantedVersion;
+    }
+
+    Result apply(JobCommand command, Rules rules) {
         String id = command.getId();
+        if (id.isEmpty() && command.getRevision() == Rules.LATEST_VERSION) {
+            wantedVersion = Rules.LATEST_VERSION;
+        }
         CoordinationState.requireLength("the id of a job, with its namespace,", lockOf(id));
         requireText("the id of an instance", command.getInstance(), Limits.MAX_NAME);
         requireText("the description of a schedule", command.getDefine().getSchedule(), Limits.MAX_JOB_TEXT);
         requireText("the error of a run", command.getFinish().getError(), Limits.MAX_JOB_TEXT);
         StoredJob before = jobs.get(id);
-        boolean done = before == null ? command.hasDefine() && create(command) : change(before, command);
-        JobResult.Builder result = JobResult.newBuilder().setTime(host.millis());
+        boolean isKnown = rules == Rules.THIRD || !JobRules.needsThirdRules(command);
+        boolean done = isKnown && (before == null ? command.hasDefine() && create(command) : change(before, command));
+        JobResult.Builder result = JobResult.newBuilder().setTime(host.millis()).setThirdRules(rules == Rules.THIRD);
         StoredJob after = jobs.get(id);
         if (after != null) {
             result.setJob(after);
@@ -137,21 +149,35 @@ final class JobMemory {
             restore((command.getLook().getOwns() ? seen.setOwner(command.getInstance()) : seen).build());
             return true;
         }
+        if (command.hasForget()) {
+            return forget(before);
+        }
         if (command.hasPass() && isRepeated(before, command)) {
             return true;
         }
         StoredJob.Builder job = before.toBuilder();
         if (command.hasRunNow() || command.hasPause()) {
             steer(job, command);
-            store(job);
-            host.jobChanged();
+            storeAndTell(job);
             return true;
         }
         boolean changed = command.hasFinish() ? finish(job, command.getFinish()) : claim(job, command);
         if (changed) {
             store(job.setSeen(host.millis()));
         }
+        if (changed && command.hasDefine()) {
+            host.jobChanged(job.getId());
+        }
         return changed;
+    }
+
+    private boolean forget(StoredJob job) {
+        if (job.hasOpen() || host.hasLeader(job.getId())) {
+            return false;
+        }
+        jobs.remove(job.getId());
+        host.jobChanged(job.getId());
+        return true;
     }
 
     /** The sender reports the firings once it knows that its own command has settled them. */
@@ -180,6 +206,7 @@ final class JobMemory {
         job.setOwner(command.getInstance());
         return switch (command.getActionCase()) {
             case DEFINE -> redefine(job, command.getDefine());
+            case REWIND -> JobRules.rewind(job, command.getRewind().getNext(), host.millis());
             case PASS -> JobRules.pass(job, command.getPass(), host.millis());
             case BEGIN -> begin(job, command.getBegin(), command.getInstance());
             default -> false;
@@ -214,8 +241,7 @@ final class JobMemory {
         if (id != null) {
             StoredJob.Builder job = Objects.requireNonNull(jobs.get(id)).toBuilder();
             JobRules.close(job, RunOutcome.RUN_BROKEN_OFF, "", host.millis());
-            store(job);
-            host.jobChanged();
+            storeAndTell(job);
         }
     }
 
@@ -246,8 +272,8 @@ final class JobMemory {
         if (beginsAnew) {
             beginsAnew = false;
             since = Math.max(since, host.millis() + CLOCK_ERROR_MILLIS);
-            List.copyOf(jobs.values()).forEach(job -> store(job.toBuilder().setSince(Math.max(since, job.getSince()))));
-            host.jobChanged();
+            List.copyOf(jobs.values())
+                    .forEach(job -> storeAndTell(job.toBuilder().setSince(Math.max(since, job.getSince()))));
         }
     }
 
@@ -260,9 +286,13 @@ final class JobMemory {
             if (Math.max(each.getSeen(), Math.max(each.getSince(), each.getResumed())) > limit) {
                 JobRules.restartAt(job, now);
             }
-            store(job); // the new revision has the owner ask for the time
+            storeAndTell(job); // the new revision has the owner ask for the time
         }
-        host.jobChanged();
+    }
+
+    private void storeAndTell(StoredJob.Builder job) {
+        store(job);
+        host.jobChanged(job.getId());
     }
 
     private void store(StoredJob.Builder job) {

@@ -6,14 +6,20 @@ import io.reactorraft.coordination.proto.JobBegin;
 import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.JobDefine;
 import io.reactorraft.coordination.proto.JobPass;
+import io.reactorraft.coordination.proto.RunOutcome;
 import io.reactorraft.coordination.proto.StoredJob;
+import io.reactorraft.coordination.proto.StoredRun;
 import java.time.Instant;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Decides from the schedule and the group's memory what an owner does next. Has no state. Times are milliseconds of the log's time. */
 final class JobPlan {
     /** Firings that one step counts. A long gap takes several steps, so that no thread is busy for long. */
     static final int MAX_COUNTED = 1_000;
+
+    /** Clocks that differ as they may do not put a job so far ahead. */
+    private static final long AHEAD_MILLIS = 3 * JobMemory.CLOCK_ERROR_MILLIS;
 
     private final Job job;
     private final @Nullable Interval interval;
@@ -27,26 +33,50 @@ final class JobPlan {
     }
 
     /**
+     * What an owner knows at a decision.
+     *
+     * @param now as {@link JobClock#dueMillis}
+     * @param untouchedSince as {@link JobPast#untouchedSince}
+     */
+    record Moment(long now, boolean hasThirdRules, OptionalLong untouchedSince) {}
+
+    /**
      * Makes a job that the group does not know.
      *
-     * @param earlier what an earlier group knew, perhaps before its last claims; its firings since then are counted as unknown
-     * @param ranWithoutMemory whether instances may just have run firings by their own clocks
+     * @param from the firings count from this time
+     * @param since the group does not know whether firings before this time have run
+     * @param earlier what an earlier group knew, perhaps before its last claims
      */
-    JobCommand.Builder create(long now, @Nullable StoredJob earlier, boolean ranWithoutMemory) {
+    JobCommand.Builder create(long from, long since, @Nullable StoredJob earlier) {
         long first =
-                interval == null ? after(now) : now + interval.initialDelay().toMillis();
+                interval == null ? after(from) : from + interval.initialDelay().toMillis();
         if (earlier != null
                 && hasSchedule(earlier)
-                && earlier.getSeen() <= now + JobMemory.LONGEST_SETBACK.toMillis()) {
-            first = earlier.getNext() == NEVER ? after(now) : earlier.getNext();
+                && earlier.getSeen() <= from + JobMemory.LONGEST_SETBACK.toMillis()) {
+            first = earlier.getNext() == NEVER ? after(from) : earlier.getNext();
         }
-        boolean mayHaveRunEarly = ranWithoutMemory || earlier != null;
-        return JobCommand.newBuilder()
-                .setDefine(define(first).setSince(mayHaveRunEarly ? now + JobMemory.CLOCK_ERROR_MILLIS : now));
+        return JobCommand.newBuilder().setDefine(define(first).setSince(since));
+    }
+
+    Job job() {
+        return job;
+    }
+
+    boolean hasCalendar() {
+        return interval == null;
+    }
+
+    /** Adds the firings of a calendar from this time until the beginning of a new job; null: there are none. */
+    JobCommand.@Nullable Builder countFrom(StoredJob known, long from) {
+        boolean isNew = interval == null && hasSchedule(known) && known.getSettled() == 0 && !known.hasOpen();
+        return isNew && after(from) < Math.min(known.getNext(), known.getSince())
+                ? JobCommand.newBuilder().setRevision(known.getRevision()).setDefine(define(after(from)))
+                : null;
     }
 
     /** The command that is due for a job without an open run; null: none before {@link #wakeTime}. A begin lacks its fence. */
-    JobCommand.@Nullable Builder next(StoredJob known, long now) {
+    JobCommand.@Nullable Builder next(StoredJob known, Moment moment) {
+        long now = moment.now;
         JobCommand.Builder command = JobCommand.newBuilder().setRevision(known.getRevision());
         if (!hasSchedule(known)) {
             return command.setDefine(define(firstOfNewSchedule(known, now)));
@@ -61,18 +91,137 @@ final class JobPlan {
         if (known.getRequested() != 0) {
             return command.setBegin(begin(JobBegin.Cause.REQUEST));
         }
-        return wakeTime(known) > now ? null : due(command, known, now);
+        if (isAhead(known, now) && !hasFutureTimes(known, now)) {
+            return command.setDefine(
+                    define(Math.max(latestNext(known, now), Math.max(known.getSettled() + 1, known.getSince()))));
+        }
+        if (isAhead(known, now) && moment.hasThirdRules) {
+            return command.setRewind(JobDefine.newBuilder().setNext(latestNext(known, now)));
+        }
+        if (moment.hasThirdRules && awaitsRetry(known, now)) {
+            return retryTime(known, now) > now ? null : command.setBegin(begin(JobBegin.Cause.RETRY));
+        }
+        if (repeatsUnknownRun(known, moment)) {
+            return command.setDefine(define(known.getSince()));
+        }
+        if (known.getPaused() || known.getNext() > now) {
+            return null;
+        }
+        return known.getNext() < known.getSince() ? beforeTheMemory(command, known, moment) : due(command, known, now);
     }
 
-    static long wakeTime(StoredJob known) {
-        return known.getPaused() ? NEVER : known.getNext();
+    /** When to decide again, if no command is due. */
+    long wakeTime(StoredJob known, Moment moment) {
+        if (known.getPaused()) {
+            return NEVER;
+        }
+        if (moment.hasThirdRules && awaitsRetry(known, moment.now)) {
+            return retryTime(known, moment.now);
+        }
+        return known.getNext() > moment.now ? known.getNext() : known.getSince();
+    }
+
+    /** Whether the job may come to need version 3 of the rules. */
+    boolean hasRetries() {
+        return job.maxRetries() > 0;
+    }
+
+    /** Whether the job needs version 3 of the rules now. */
+    boolean needsThirdRules(StoredJob known, long now) {
+        return awaitsRetry(known, now) || (isAhead(known, now) && hasFutureTimes(known, now));
+    }
+
+    private boolean awaitsRetry(StoredJob known, long now) {
+        return JobRules.isRetriable(known, job.maxRetries()) && now - retryTime(known, now) <= job.latenessMillis();
+    }
+
+    /** The time of the log may have been set back since the failure. */
+    private long retryTime(StoredJob known, long now) {
+        long ended = known.getLast().getEnded();
+        return ended > now + AHEAD_MILLIS ? now : ended + job.retryMillis();
+    }
+
+    /** Whether a calendar waits because firings were settled while the time of the log was ahead. They are never repeated. */
+    boolean standsStill(StoredJob known, long now) {
+        return interval == null && hasSchedule(known) && known.getSettled() > now + AHEAD_MILLIS;
+    }
+
+    /**
+     * Whether the next firing is later than the schedule allows, and may be moved: a clock was ahead, or the initial delay was longer.
+     * A calendar of which a firing was settled stays as it is.
+     */
+    private boolean isAhead(StoredJob known, long now) {
+        if (interval == null) {
+            return known.getSettled() == 0 && known.getSince() > now + AHEAD_MILLIS;
+        }
+        return known.getNext() - AHEAD_MILLIS > latestNext(known, now);
+    }
+
+    private static boolean hasFutureTimes(StoredJob known, long now) {
+        return Math.max(known.getSettled(), Math.max(known.getSince(), known.getResumed())) > now + AHEAD_MILLIS;
+    }
+
+    private long latestNext(StoredJob known, long now) {
+        return interval != null && known.getSettled() == 0
+                ? now + interval.initialDelay().toMillis()
+                : after(now);
+    }
+
+    /** The run was open when its group was lost. A run that stood in for another is not repeated, or a fatal job would never end. */
+    private boolean repeatsUnknownRun(StoredJob known, Moment moment) {
+        StoredRun run = known.getLast();
+        return run.getOutcome() == RunOutcome.RUN_UNKNOWN
+                && moment.untouchedSince.isPresent()
+                && !run.getManual()
+                && run.getAttempt() - run.getRetries() <= job.maxRepeats()
+                && moment.now - run.getBegan() <= job.latenessMillis()
+                && known.getSettled() < known.getSince()
+                && known.getSince() < known.getNext()
+                && (interval != null || after(run.getScheduled() - 1) == run.getScheduled());
+    }
+
+    /**
+     * The group lets nobody claim a firing from before its memory. So one that may run is postponed to the time at which the memory
+     * begins, and {@link #asScheduled} finds its own time again.
+     */
+    private JobCommand.@Nullable Builder beforeTheMemory(JobCommand.Builder command, StoredJob known, Moment moment) {
+        long first = known.getNext();
+        long since = known.getSince();
+        long safeFrom =
+                job.maxRepeats() > 0 && moment.untouchedSince.isPresent() ? 0 : moment.untouchedSince.orElse(NEVER);
+        long runsFrom = Math.max(safeFrom, Math.max(moment.now - job.latenessMillis(), known.getResumed() + 1));
+        if (first < runsFrom) {
+            return command.setPass(pass(
+                    JobPass.Why.UNKNOWN, span(first, Math.min(moment.now, Math.min(since, runsFrom) - 1))));
+        }
+        if (moment.now < since) {
+            return null;
+        }
+        Span all = span(first, delayMillis() == 0 ? since - 1 : first);
+        boolean hasSuccessor = delayMillis() == 0 && all.next <= moment.now;
+        return command.setPass(pass(JobPass.Why.MERGED, hasSuccessor ? all : new Span(all.count - 1, all.last, since)));
+    }
+
+    /** The run with the time of the calendar for which it stands. */
+    StoredRun asScheduled(StoredRun run, StoredJob known) {
+        long since = known.getSince();
+        if (interval != null || run.getManual() || run.getScheduled() != since || after(0) > since) {
+            return run;
+        }
+        long low = 0; // a firing lies between low and since, and none between high and since
+        for (long high = since; high - low > 1; ) {
+            long middle = (low + high) / 2;
+            if (after(middle) <= since) {
+                low = middle;
+            } else {
+                high = middle;
+            }
+        }
+        return run.toBuilder().setFirst(after(low)).setScheduled(after(low)).build();
     }
 
     private JobCommand.Builder due(JobCommand.Builder command, StoredJob known, long now) {
         long first = known.getNext();
-        if (first < known.getSince()) {
-            return command.setPass(pass(JobPass.Why.UNKNOWN, span(first, Math.min(now, known.getSince() - 1))));
-        }
         if (first <= known.getResumed()) {
             return command.setPass(pass(JobPass.Why.SKIPPED, span(first, Math.min(now, known.getResumed()))));
         }

@@ -1,6 +1,7 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.coordination.proto.JobBegin;
+import io.reactorraft.coordination.proto.JobCommandOrBuilder;
 import io.reactorraft.coordination.proto.JobCounts;
 import io.reactorraft.coordination.proto.JobPass;
 import io.reactorraft.coordination.proto.RunOutcome;
@@ -18,6 +19,10 @@ final class JobRules {
     static final long NEVER = Long.MAX_VALUE;
 
     private JobRules() {}
+
+    static boolean needsThirdRules(JobCommandOrBuilder command) {
+        return command.hasRewind() || command.hasForget() || command.getBegin().getCause() == JobBegin.Cause.RETRY;
+    }
 
     static boolean pass(StoredJob.Builder job, JobPass pass, long now) {
         if (pass.getWhy() == JobPass.Why.BROKEN_OFF_REPORTED) {
@@ -57,6 +62,7 @@ final class JobRules {
         boolean claimed = switch (begin.getCause()) {
             case SCHEDULE -> claimFiring(job, begin, run, now);
             case REPEAT -> claimRepeat(job, run);
+            case RETRY -> claimRetry(job, run);
             case REQUEST -> claimRequest(job, run);
             case UNRECOGNIZED -> false;
         };
@@ -82,12 +88,31 @@ final class JobRules {
     }
 
     private static boolean claimRepeat(StoredJob.Builder job, StoredRun.Builder run) {
-        StoredRun last = job.getLast();
+        followUp(job.getLast(), run);
+        return isRepeatable(job.build(), Job.MAX_REPEATS);
+    }
+
+    private static boolean claimRetry(StoredJob.Builder job, StoredRun.Builder run) {
+        followUp(job.getLast(), run);
+        run.setRetries(run.getRetries() + 1);
+        return isRetriable(job.build(), Job.MAX_RETRIES);
+    }
+
+    private static void followUp(StoredRun last, StoredRun.Builder run) {
         run.setFirst(last.getFirst())
                 .setScheduled(last.getScheduled())
                 .setManual(last.getManual())
-                .setAttempt(last.getAttempt() + 1);
-        return isRepeatable(job.build(), Job.MAX_REPEATS);
+                .setAttempt(last.getAttempt() + 1)
+                .setRetries(last.getRetries());
+    }
+
+    /** A pause ends the retries. So does a new beginning, before which they may have taken place. */
+    static boolean isRetriable(StoredJob job, int retries) {
+        StoredRun last = job.getLast();
+        return !job.getPaused()
+                && last.getOutcome() == RunOutcome.RUN_FAILED
+                && last.getRetries() < retries
+                && last.getEnded() >= Math.max(job.getSince(), job.getResumed());
     }
 
     /** A run from before the memory began anew may have been repeated already. */
@@ -95,7 +120,7 @@ final class JobRules {
         StoredRun last = job.getLast();
         return !job.getPaused()
                 && last.getOutcome() == RunOutcome.RUN_BROKEN_OFF
-                && last.getAttempt() <= repeats
+                && last.getAttempt() - last.getRetries() <= repeats
                 && last.getEnded() >= job.getSince();
     }
 
@@ -132,6 +157,17 @@ final class JobRules {
             job.setResumed(now);
         }
         job.setPaused(paused);
+    }
+
+    /** For a fixed delay or rate, whose firings stand for no time of the calendar, and for a job that has never fired. */
+    static boolean rewind(StoredJob.Builder job, long next, long now) {
+        long limit = Math.min(now, next - 1);
+        job.setSettled(Math.min(job.getSettled(), limit))
+                .setSince(Math.min(job.getSince(), limit))
+                .setResumed(Math.min(job.getResumed(), limit))
+                .setEnded(Math.min(job.getEnded(), now))
+                .setNext(next);
+        return next > 1;
     }
 
     /** Forgets the times of a job. Without a schedule, its owner defines the job anew. */

@@ -6,8 +6,11 @@ import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.JobLook;
 import io.reactorraft.coordination.proto.StoredJob;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,18 +37,19 @@ final class JobRunner {
     /** The log's time stands still for seconds if a new leader's clock is behind, and refuses a firing that seems due. */
     private static final Duration REFUSAL_DELAY = Duration.ofMillis(50);
 
+    private static final int RULES_REQUESTS_UNTIL_WARNING = 3;
+
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
 
     private final JobPlan plan;
     private final JobLink link;
     private final JobEvents events;
     private final JobThread thread;
-    private final Supplier<JobRun> runs;
+    private final JobPast past;
     private final Listener listener;
     private final Disposable.Swap activity = Disposables.swap();
     private final Disposable.Swap following = Disposables.swap();
     private @Nullable Reply last; // null: ask the group before anything else
-    private @Nullable StoredJob earlier; // outlives a group that forgets the job
     private @Nullable Long heardRevision; // since the last step
     private boolean hasTakenOver; // since the last step
     private @Nullable JobRun run;
@@ -54,11 +58,17 @@ final class JobRunner {
     private boolean owns;
     private boolean isHeldBack;
     private boolean stops;
-    private boolean sawNoMemory;
+    private boolean isChosen;
+    private boolean isReady;
+    private boolean stoodStill;
+    private int rulesRequests;
+    private @Nullable JobClock sinceRulesRequest;
     private boolean hasWarned;
 
-    /** Is told on the job's thread. */
+    /** Is called on the job's thread. */
     interface Listener {
+        JobRun newRun();
+
         /** A run has ended, and the next has not begun. */
         void betweenRuns();
 
@@ -66,13 +76,12 @@ final class JobRunner {
         void ended(@Nullable Throwable error);
     }
 
-    JobRunner(
-            JobPlan plan, JobLink link, JobEvents events, JobThread thread, Supplier<JobRun> runs, Listener listener) {
+    JobRunner(JobPlan plan, JobLink link, JobEvents events, JobThread thread, JobPast past, Listener listener) {
         this.plan = plan;
         this.link = link;
         this.events = events;
         this.thread = thread;
-        this.runs = runs;
+        this.past = past;
         this.listener = listener;
     }
 
@@ -80,25 +89,32 @@ final class JobRunner {
         wake();
     }
 
+    /** Whether this instance has the job's leadership. */
     void own(boolean now) {
+        isChosen = now;
+        updateOwnership();
+    }
+
+    /** Whether this instance can run the job. */
+    void ready(boolean now) {
+        isReady = now;
+        updateOwnership();
+    }
+
+    boolean isReady() {
+        return isReady;
+    }
+
+    private void updateOwnership() {
+        boolean now = isChosen && isReady;
         if (owns == now || activity.isDisposed()) {
             return;
         }
         owns = now;
         LOG.info(now ? "This instance owns the job '{}'" : "This instance no longer owns the job '{}'", link.id());
-        following.update(now ? follow() : null);
+        following.update(now ? link.follow(this::hear) : null);
         hasTakenOver = now;
         interrupt();
-    }
-
-    private Disposable follow() {
-        return link.revisions()
-                .subscribe(
-                        revision -> thread.execute(() -> hear(revision)),
-                        error -> LOG.warn(
-                                "The job '{}' notices an operator's requests only at its next firing: {}",
-                                link.id(),
-                                error.getMessage()));
     }
 
     private void hear(long revision) {
@@ -108,13 +124,13 @@ final class JobRunner {
 
     /** Whether no run is under way, and none is being claimed. */
     boolean isBetweenRuns() {
-        return run == null;
+        return run == null || !run.isDecided();
     }
 
     /** While the job is held back, it claims nothing. */
     void holdBack(boolean now) {
         isHeldBack = now;
-        wake();
+        interrupt();
     }
 
     /** Ends once the open run is recorded. */
@@ -129,7 +145,7 @@ final class JobRunner {
         following.dispose();
     }
 
-    /** Gives up a wait for the lock, and at a stop also a question. */
+    /** Gives up a wait for the lock or the turn, and at a stop also a question. */
     private void interrupt() {
         if (run == null ? stops : run.abandon()) {
             activity.update(null);
@@ -172,57 +188,102 @@ final class JobRunner {
         if (reply == null || isOutdated) {
             ask(link.send(JobCommand.newBuilder().setLook(JobLook.newBuilder().setOwns(owns))), this::learn);
         } else if (known == null) {
-            ask(link.send(plan.create(reply.clock().logMillis(), earlier, sawNoMemory)), created -> forget());
+            ask(link.send(past.create(plan, reply)), created -> forget());
+        } else {
+            decide(known, reply);
+        }
+    }
+
+    private void decide(StoredJob known, Reply reply) {
+        JobCommand.Builder leftOut = past.addWait(plan, known, reply);
+        if (leftOut != null) {
+            ask(link.send(leftOut), this::learn);
         } else if (!owns || isHeldBack) {
             sleep(OTHERS_LOOK, true);
         } else if (known.hasOpen()) {
             awaitOpenRun(known, reply.clock());
         } else {
-            act(known, reply.clock());
+            act(known, reply);
         }
     }
 
-    private void act(StoredJob known, JobClock clock) {
-        long now = clock.dueMillis();
-        JobCommand.Builder command = plan.next(known, now);
+    private void act(StoredJob known, Reply reply) {
+        JobClock clock = reply.clock();
+        OptionalLong untouched = past.untouchedSince(clock.logMillis());
+        Supplier<JobPlan.Moment> moments =
+                () -> new JobPlan.Moment(clock.dueMillis(), reply.hasThirdRules(), untouched);
+        JobPlan.Moment moment = moments.get();
+        report(known, clock.logMillis());
+        boolean lacksRules = !reply.hasThirdRules() && plan.needsThirdRules(known, moment.now());
+        if (lacksRules || (!reply.hasThirdRules() && plan.hasRetries() && sinceRulesRequest == null)) {
+            wantThirdRules(clock);
+        }
+        JobCommand.Builder command = plan.next(known, moment);
         if (command == null) {
-            long millis = JobPlan.wakeTime(known) - now;
-            long untilLook = OWNER_LOOKS.toMillis() - (clock.logMillis() - clock.toldMillis());
+            long millis = plan.wakeTime(known, moment) - moment.now();
+            long untilLook =
+                    (lacksRules ? LONG_DELAY : OWNER_LOOKS).toMillis() - (clock.logMillis() - clock.toldMillis());
             sleep(Duration.ofMillis(Math.min(millis, untilLook)), untilLook < millis);
         } else if (command.hasBegin()) {
-            tryToRun(known, () -> plan.next(known, clock.dueMillis()), () -> {});
+            tryToRun(next -> next.start(known, () -> plan.next(known, moments.get())));
         } else {
-            ask(link.insist(command), reply -> {
-                if (reply.isDone() && command.hasPass()) {
+            ask(link.insist(command), answer -> {
+                if (answer.isDone() && command.hasPass()) {
                     events.passed(command.getPass(), known);
                 }
-                learn(reply);
+                learn(answer);
             });
+        }
+    }
+
+    private void report(StoredJob known, long now) {
+        if (past.reportsUnknownRun(known, now)) {
+            events.unknown(known.getLast());
+        }
+        boolean standsStill = plan.standsStill(known, now);
+        if (standsStill && !stoodStill) {
+            LOG.warn(
+                    "The job '{}' stands still until {}: a clock was ahead, and the firings until then were used up",
+                    link.id(),
+                    Instant.ofEpochMilli(known.getNext()));
+        }
+        stoodStill = standsStill;
+    }
+
+    private void wantThirdRules(JobClock clock) {
+        if (sinceRulesRequest != null && sinceRulesRequest.logMillis() < LONG_DELAY.toMillis() / 2) {
+            return;
+        }
+        sinceRulesRequest = JobClock.told(clock.workers(), 0);
+        link.wantThirdRules();
+        if (++rulesRequests == RULES_REQUESTS_UNTIL_WARNING) {
+            LOG.warn(
+                    "The job '{}' needs version 3 of the coordination, to try a run again or to go on after a clock was ahead."
+                            + " That version begins once all members are upgraded and answer",
+                    link.id());
         }
     }
 
     /** The lock is granted once the run has ended. */
     private void awaitOpenRun(StoredJob known, JobClock clock) {
         long from = clock.logMillis();
-        tryToRun(
-                known,
-                () -> null,
-                () -> events.tell(
-                        JobEvent.Kind.WAITED, known.getOpen(), Duration.ofMillis(clock.logMillis() - from), null));
+        tryToRun(next -> next.awaitOpenRun()
+                .doOnSuccess(none -> events.tell(
+                        JobEvent.Kind.WAITED, known.getOpen(), Duration.ofMillis(clock.logMillis() - from), null)));
     }
 
-    private void tryToRun(StoredJob known, Supplier<JobCommand.@Nullable Builder> begin, Runnable then) {
-        JobRun next = runs.get();
+    private void tryToRun(Function<JobRun, Mono<Reply>> start) {
+        JobRun next = listener.newRun();
         run = next;
         last = null;
-        ask(next.start(known, begin).doOnSuccess(reply -> then.run()), this::learn);
+        ask(start.apply(next), this::learn);
     }
 
     private void learn(Reply reply) {
         last = reply;
-        if (reply.job() != null) {
-            earlier = reply.job();
-            sawNoMemory = false;
+        StoredJob job = reply.job();
+        if (job != null) {
+            past.saw(job);
             hasWarned = false;
         }
     }
@@ -246,7 +307,7 @@ final class JobRunner {
             return;
         }
         if (reply != null && !reply.hasMemory()) {
-            sawNoMemory = true;
+            past.sawNoMemory();
             warn("not all members of the group know jobs yet");
             retryAfter(LONG_DELAY);
             return;

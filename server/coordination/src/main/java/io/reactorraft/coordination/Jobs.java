@@ -4,6 +4,7 @@ import io.reactorraft.coordination.backend.Backend;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
@@ -24,6 +25,9 @@ final class Jobs {
     private final Workers workers;
     private final JobThread thread;
     private final JobLeaderships leaderships;
+    private final JobCommands commands;
+    private final JobChanges changes;
+    private final Mono<Void> ended;
     private final Set<String> ids = new HashSet<>(); // on the job's thread
 
     Jobs(Backend backend, Owner owner, Leaderships leaderships, Workers workers) {
@@ -32,6 +36,13 @@ final class Jobs {
         this.workers = workers;
         this.thread = new JobThread(workers);
         this.leaderships = new JobLeaderships(backend, leaderships, workers, thread);
+        this.commands = new JobCommands(backend, workers);
+        this.changes = new JobChanges(backend, thread);
+        this.ended = Mono.defer(backend::ended).cache();
+    }
+
+    JobCommands commands() {
+        return commands;
     }
 
     /** As {@link Coordination#schedule}. */
@@ -41,7 +52,7 @@ final class Jobs {
                     thread.execute(scheduled::start);
                     sink.onDispose(() -> thread.execute(scheduled::dispose));
                 })
-                .takeUntilOther(backend.ended())
+                .takeUntilOther(ended)
                 .onBackpressureBuffer(MAX_EVENTS, BufferOverflowStrategy.DROP_OLDEST)
                 .publishOn(workers.signals(), 1);
     }
@@ -52,22 +63,20 @@ final class Jobs {
         private final FluxSink<JobEvent> sink;
         private final JobRunner runner;
         private final Disposable.Composite signals = Disposables.composite();
+        private final Supplier<JobRun> runs;
         private boolean isStarted;
+        private boolean stands;
 
         Scheduled(Job job, Function<? super Firing, ? extends Publisher<?>> work, FluxSink<JobEvent> sink) {
             this.job = job;
             this.sink = sink;
-            JobLink link = new JobLink(job.id(), backend, workers);
+            JobLink link = new JobLink(job.id(), backend, commands, changes, workers);
             JobEvents events = new JobEvents(job.id(), sink::next);
             Function<Firing, Publisher<?>> inContext = firing -> Flux.from(work.apply(firing))
                     .contextWrite(inner -> Context.of(sink.contextView()).putAll(inner.readOnly()));
-            this.runner = new JobRunner(
-                    new JobPlan(job),
-                    link,
-                    events,
-                    thread,
-                    () -> new JobRun(owner, workers, link, events, inContext),
-                    this);
+            JobPlan plan = new JobPlan(job);
+            this.runs = () -> new JobRun(plan, owner, workers, link, events, inContext);
+            this.runner = new JobRunner(plan, link, events, thread, new JobPast(backend, workers), this);
         }
 
         void start() {
@@ -77,15 +86,38 @@ final class Jobs {
                 return;
             }
             isStarted = true;
-            signals.add(Mono.from(job.stopSignal()).then().subscribe(null, this::fail, this::stop));
+            signals.add(Mono.from(job.hooks().stop()).then().subscribe(null, this::fail, this::stop));
             Publisher<Boolean> given = job.ownership().given();
-            if (given == null) {
-                leaderships.add(job.ownership().leadership(), runner);
-            } else {
+            signals.add(Flux.from(job.hooks().ready()).subscribe(now -> thread.execute(() -> ready(now)), this::fail));
+            if (given != null) {
                 signals.add(Flux.from(given)
                         .subscribe(owns -> thread.execute(() -> runner.own(owns)), this::fail, this::stop));
             }
             runner.start();
+        }
+
+        private void ready(boolean now) {
+            runner.ready(now);
+            updateStanding();
+        }
+
+        private void updateStanding() {
+            if (!isStarted || job.ownership().given() != null) {
+                return;
+            }
+            if (runner.isReady() && !stands) {
+                stands = true;
+                leaderships.add(job.ownership().leadership(), runner);
+            } else if (!runner.isReady() && stands && runner.isBetweenRuns()) {
+                stands = false;
+                runner.own(false);
+                leaderships.remove(job.ownership().leadership(), runner);
+            }
+        }
+
+        @Override
+        public JobRun newRun() {
+            return runs.get();
         }
 
         /** On any thread. */
@@ -110,6 +142,7 @@ final class Jobs {
 
         @Override
         public void betweenRuns() {
+            updateStanding();
             leaderships.spread();
         }
 

@@ -33,7 +33,7 @@ final class Listings {
 
     Answer of(ListQuery.Subject subject) {
         return switch (subject) {
-            case JOBS -> jobs();
+            case JOBS -> jobsAfter("");
             case LOCKS -> names(Kind.LOCK);
             case LEADERSHIPS -> names(Kind.LEADERSHIP);
             case SESSIONS -> sessions();
@@ -41,12 +41,17 @@ final class Listings {
         };
     }
 
-    private Answer jobs() {
+    /** The total counts the jobs before {@code id}, too. */
+    Answer jobsAfter(String id) {
+        String after = prefix + id;
         Set<String> running =
                 state.sessions().values().stream().map(OwnerSession::instance).collect(Collectors.toSet());
         List<Map.Entry<String, StoredJob>> all = withPrefix(state.jobs().all());
         Answer.Builder answer = Answer.newBuilder().setTotal(all.size());
-        all.stream().limit(MAX_ITEMS).forEach(each -> answer.addJobs(job(each.getValue(), running)));
+        all.stream()
+                .dropWhile(each -> !id.isEmpty() && each.getKey().compareTo(after) <= 0)
+                .limit(MAX_ITEMS)
+                .forEach(each -> answer.addJobs(job(each.getValue(), running)));
         return answer.build();
     }
 

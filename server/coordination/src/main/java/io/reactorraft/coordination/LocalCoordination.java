@@ -95,7 +95,7 @@ final class LocalCoordination implements Coordination, OnBackend {
 
     @Override
     public CoordinationAdmin admin() {
-        return new BackendAdmin(backend, workers);
+        return new BackendAdmin(backend, jobs.commands(), workers);
     }
 
     private static String requireName(String name) {

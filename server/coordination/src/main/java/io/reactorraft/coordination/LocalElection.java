@@ -2,6 +2,8 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.proto.Kind;
+import io.reactorraft.coordination.proto.ListQuery;
+import io.reactorraft.coordination.proto.Query;
 import java.util.Optional;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
@@ -44,5 +46,18 @@ final class LocalElection implements Election {
                         ? Optional.of(new Leader(answer.getHolder(), answer.getFence()))
                         : Optional.<Leader>empty())
                 .concatMap(leader -> leaderships.lostWorkEnded(name).thenReturn(leader));
+    }
+
+    /** The list leaves its prefix out, so this leadership comes first, with an empty name. */
+    @Override
+    public Flux<Boolean> contested() {
+        ListQuery.Builder list =
+                ListQuery.newBuilder().setSubject(ListQuery.Subject.LEADERSHIPS).setPrefix(name);
+        return backend.follow(Query.newBuilder().setList(list).build())
+                .publishOn(workers.signals(), 1)
+                .map(answer -> answer.getNamesCount() > 0
+                        && answer.getNames(0).getName().isEmpty()
+                        && answer.getNames(0).getWaiting() > 0)
+                .distinctUntilChanged();
     }
 }

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -165,6 +166,11 @@ final class Owner implements SessionKeeper.Listener {
     /** Whether this process has the name, as far as it can know. On any thread. */
     boolean holds(Claim claim) {
         return claim.state() == Claim.State.HELD && keeper.isTrusted(claim.session());
+    }
+
+    /** For a lost claim: how long its session may still last, if an operator has ended the session. On any thread. */
+    Optional<Duration> graceIfFreed(Claim claim) {
+        return keeper.wasTakenAway(claim.session()) ? Optional.of(keeper.remainder()) : Optional.empty();
     }
 
     /** The error for work that has begun under a claim which this process no longer {@link #holds}. On any thread. */

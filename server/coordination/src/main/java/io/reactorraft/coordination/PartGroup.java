@@ -7,6 +7,8 @@ import io.reactorraft.RaftPart;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.spi.Tracing;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -67,5 +69,10 @@ final class PartGroup implements Group {
     @Override
     public <T> Mono<T> read(Consistency consistency, Function<CoordinationState, ? extends @Nullable T> query) {
         return part.read(consistency, query);
+    }
+
+    @Override
+    public Optional<Duration> onlyGroupFor() {
+        return node.selfManaged().map(group -> group.onlyGroupFor().orElse(Duration.ZERO));
     }
 }

@@ -25,6 +25,10 @@ final class Queries {
         return Query.newBuilder().setSession(id).build();
     }
 
+    static Query jobsAfter(String id) {
+        return Query.newBuilder().setList(ListQuery.newBuilder().setAfter(id)).build();
+    }
+
     static Query holder(Kind kind, String name) {
         return Query.newBuilder()
                 .setHolder(HolderQuery.newBuilder().setKind(kind).setName(name))
@@ -61,11 +65,16 @@ final class Queries {
             case SURPLUS ->
                 answer.setSurplus(state.names(Kind.LEADERSHIP).isSurplus(query.getSurplus()))
                         .build();
-            case LIST ->
-                new Listings(state, query.getList().getPrefix())
-                        .of(query.getList().getSubject());
+            case LIST -> list(state, query.getList());
             case SUBJECT_NOT_SET -> answer.build();
         };
+    }
+
+    private static Answer list(CoordinationState state, ListQuery query) {
+        Listings lists = new Listings(state, query.getPrefix());
+        return query.getSubject() == ListQuery.Subject.JOBS
+                ? lists.jobsAfter(query.getAfter())
+                : lists.of(query.getSubject());
     }
 
     private static Answer holder(CoordinationState state, HolderQuery query) {

@@ -16,6 +16,8 @@ import io.reactorraft.coordination.store.Versioned;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +84,11 @@ final class ReplicaBackend implements Backend, MapStore {
     }
 
     @Override
+    public Optional<Duration> onlyGroupFor() {
+        return group.onlyGroupFor();
+    }
+
+    @Override
     public Mono<Result> propose(Command command) {
         return group.propose(command);
     }
@@ -100,9 +107,11 @@ final class ReplicaBackend implements Backend, MapStore {
 
     @Override
     public Flux<Answer> follow(Query query) {
-        return Queries.isKnown(query)
-                ? views.of(state -> Queries.answer(state, query)).distinctUntilChanged()
-                : Flux.error(Queries::unknown);
+        if (!Queries.isKnown(query)) {
+            return Flux.error(Queries::unknown);
+        }
+        Function<CoordinationState, Answer> answer = state -> Queries.answer(state, query);
+        return (query.hasJob() ? views.ofJob(query.getJob(), answer) : views.of(answer)).distinctUntilChanged();
     }
 
     @Override

@@ -26,12 +26,18 @@ enum Rules {
      *   <li>The group remembers jobs, and an operator can free a lock.
      * </ul>
      */
-    SECOND;
+    SECOND,
 
-    static final int LATEST_VERSION = 2;
+    /**
+     * Version 3: a failed run is tried again, a job is forgotten on request, and the times of a job are set back. A group goes on to
+     * this version only once a job asks for it. Until then, members of release 0.4 can come back.
+     */
+    THIRD;
+
+    static final int LATEST_VERSION = 3;
 
     /** The node applies no entry of a version above {@link #LATEST_VERSION}. */
     static Rules of(int version) {
-        return version < 2 ? FIRST : SECOND;
+        return version < 2 ? FIRST : version == 2 ? SECOND : THIRD;
     }
 }

@@ -15,6 +15,11 @@ public interface Schedule {
     /** The schedule for people, in 1 to 256 characters. The group notices a changed schedule by this text. */
     String description();
 
+    /** Whether the firings count from the group's last run, as with a fixed delay or rate. Else they are times of the calendar. */
+    default boolean isInterval() {
+        return this instanceof Interval;
+    }
+
     /** Fires at the times that a function gives, such as that of a cron expression. */
     static Schedule of(String description, Function<Instant, ? extends @Nullable Instant> next) {
         return new Schedule() {

@@ -46,6 +46,7 @@ final class SessionKeeper {
     private final Disposable.Swap nextCheck = Disposables.swap();
     private volatile long session;
     private volatile long trustedUntil;
+    private volatile long takenAway;
     private final Sinks.Empty<Void> left = Sinks.empty();
     private int unsettled; // sessions that are being opened or ended
     private int membership; // counts those that have ended
@@ -86,6 +87,16 @@ final class SessionKeeper {
         return id == session && id != 0 && workers.nanoTime().getAsLong() - trustedUntil < 0;
     }
 
+    /** Whether the group has ended the session before it could expire, as it does for a lock that is freed. On any thread. */
+    boolean wasTakenAway(long id) {
+        return id != 0 && id == takenAway;
+    }
+
+    /** From a heartbeat that is refused until the session expires. On any thread. */
+    Duration remainder() {
+        return Duration.ofNanos(sessionNanos - sessionNanos / BEATS);
+    }
+
     long retryNanos() {
         return sessionNanos / RETRIES;
     }
@@ -115,6 +126,9 @@ final class SessionKeeper {
 
     /** The group says that the session has ended. Opens the next one. */
     void ended(long id) {
+        if (isTrusted(id)) {
+            takenAway = id;
+        }
         lose(id, new RaftException.OutcomeUnknown("the group has ended the session of this process"));
     }
 

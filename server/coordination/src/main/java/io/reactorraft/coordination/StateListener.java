@@ -19,6 +19,9 @@ interface StateListener {
     /** Who leads, or the instances, may have changed. */
     void changed();
 
+    /** A job has changed, and its owner may not know. */
+    default void jobChanged(String id) {}
+
     /** An entry of a map was set or removed. The key begins with the prefix of its map. */
     default void entryChanged(String key) {}
 

@@ -14,6 +14,8 @@ final class Views implements StateListener {
     /** The topic of leaderships and instances. The topic of a map is its prefix, which ends with the separator. */
     private static final String NAMES = "";
 
+    private static final String JOB = " (job)";
+
     private final Group group;
     private final Workers workers;
     private final Topics<String, Boolean> topics = new Topics<>();
@@ -34,6 +36,11 @@ final class Views implements StateListener {
     /** The same for the entries of all maps, after changes of the map with this prefix. Other maps cost this subscriber nothing. */
     Flux<SortedTree> ofMap(String prefix) {
         return of(ByteString.copyFromUtf8(prefix).toStringUtf8(), CoordinationState::entries); // as the log spells it
+    }
+
+    /** The same for a query about one job. Other jobs cost this subscriber nothing. */
+    <T> Flux<T> ofJob(String id, Function<CoordinationState, T> query) {
+        return of(id + JOB, query);
     }
 
     private <T> Flux<T> of(String topic, Function<CoordinationState, T> query) {
@@ -76,6 +83,11 @@ final class Views implements StateListener {
     @Override
     public void changed() {
         tell(NAMES);
+    }
+
+    @Override
+    public void jobChanged(String id) {
+        tell(id + JOB);
     }
 
     @Override

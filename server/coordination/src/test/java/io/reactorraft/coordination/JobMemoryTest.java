@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
@@ -112,7 +113,8 @@ class JobMemoryTest {
         state.timeSetBack(longAgo);
         JobPlan plan = new JobPlan(Job.of(ID, JobTest.every(Duration.ofHours(1))));
         now = longAgo.toEpochMilli();
-        assertThat(isDone(Objects.requireNonNull(plan.next(job(), now)).setId(ID)))
+        assertThat(isDone(Objects.requireNonNull(plan.next(job(), new JobPlan.Moment(now, false, OptionalLong.empty())))
+                        .setId(ID)))
                 .isTrue();
         assertThat(job().getNext()).isEqualTo(now + Duration.ofHours(1).toMillis());
     }
@@ -176,15 +178,18 @@ class JobMemoryTest {
     void aProcessThatOutlivesItsGroupDoesNotBeginAFiringAgainThatTheLostGroupMayHaveClaimed() {
         long firing = now + 60_000;
         JobPlan plan = new JobPlan(Job.of(ID, JobTest.every(Duration.ofMinutes(1))));
-        assertThat(isDone(plan.create(now, null, false).setId(ID))).isTrue();
+        assertThat(isDone(plan.create(now, now, null).setId(ID))).isTrue();
         StoredJob beforeTheClaim = job();
 
         state = new CoordinationState();
         now = firing - 3_000; // the new leader's clock is behind
-        assertThat(isDone(plan.create(now, beforeTheClaim, false).setId(ID))).isTrue();
+        assertThat(isDone(plan.create(now, now + JobMemory.CLOCK_ERROR_MILLIS, beforeTheClaim)
+                        .setId(ID)))
+                .isTrue();
         now = firing;
 
-        JobCommand.Builder next = Objects.requireNonNull(plan.next(job(), now));
+        JobCommand.Builder next =
+                Objects.requireNonNull(plan.next(job(), new JobPlan.Moment(now, false, OptionalLong.empty())));
         assertThat(next.hasBegin()).isFalse();
         assertThat(next.getPass().getWhy()).isEqualTo(JobPass.Why.UNKNOWN);
         assertThat(isDone(next.setId(ID))).isTrue();
@@ -194,12 +199,17 @@ class JobMemoryTest {
     @Test
     void aProcessThatOutlivesItsGroupKeepsTheNextFiringUnlessTheLostClockWasDaysAhead() {
         JobPlan plan = new JobPlan(Job.of(ID, JobTest.every(Duration.ofMinutes(1))));
-        assertThat(isDone(plan.create(now, null, false).setId(ID))).isTrue();
+        assertThat(isDone(plan.create(now, now, null).setId(ID))).isTrue();
         long daysBefore = now - 2 * JobMemory.LONGEST_SETBACK.toMillis();
 
-        assertThat(plan.create(now - 30_000, job(), false).getDefine().getNext())
+        assertThat(plan.create(now - 30_000, now - 30_000 + JobMemory.CLOCK_ERROR_MILLIS, job())
+                        .getDefine()
+                        .getNext())
                 .isEqualTo(job().getNext());
-        assertThat(plan.create(daysBefore, job(), false).getDefine().getNext()).isEqualTo(daysBefore + 60_000);
+        assertThat(plan.create(daysBefore, daysBefore + JobMemory.CLOCK_ERROR_MILLIS, job())
+                        .getDefine()
+                        .getNext())
+                .isEqualTo(daysBefore + 60_000);
     }
 
     private void goThroughASnapshot() {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -33,16 +34,21 @@ class JobRunTest {
         Owner owner = new Owner(backend, workers, SESSION_TIME, Owner.MAX_CLAIMS);
         world.pass(Duration.ofSeconds(1));
         owner.start();
-        JobLink link = new JobLink("job", backend, workers);
+        JobLink link = new JobLink(
+                "job",
+                backend,
+                new JobCommands(backend, workers),
+                new JobChanges(backend, new JobThread(workers)),
+                workers);
         JobPlan plan = new JobPlan(Job.of("job", Schedule.fixedRate(Duration.ofHours(1), Duration.ZERO)));
         long now = world.now().toEpochMilli();
         StoredJob known = Objects.requireNonNull(
-                world.await(link.send(plan.create(now, null, false))).job());
+                world.await(link.send(plan.create(now, now, null))).job());
         JobEvents events = new JobEvents("job", event -> seesTrustRunOut = event.kind() == JobEvent.Kind.BEGAN);
 
         CompletableFuture<JobLink.Reply> reply = new JobRun(
-                        owner, workers, link, events, firing -> Mono.fromRunnable(() -> firings.add(firing)))
-                .start(known, () -> plan.next(known, now))
+                        plan, owner, workers, link, events, firing -> Mono.fromRunnable(() -> firings.add(firing)))
+                .start(known, () -> plan.next(known, new JobPlan.Moment(now, false, OptionalLong.empty())))
                 .toFuture();
         world.pass(SESSION_TIME.multipliedBy(4));
 

@@ -197,7 +197,9 @@ class JobTest {
 
         assertThat(times()).containsExactly(at(0), at(60), at(120), at(180));
         assertThat(events(Kind.UNKNOWN))
-                .containsExactly(new JobEvent("job", Kind.UNKNOWN, at(60), at(120), 2, Duration.ZERO, null));
+                .containsExactly(
+                        new JobEvent("job", Kind.UNKNOWN, at(0), at(0), 1, Duration.ZERO, null),
+                        new JobEvent("job", Kind.UNKNOWN, at(60), at(120), 2, Duration.ZERO, null));
     }
 
     @Test

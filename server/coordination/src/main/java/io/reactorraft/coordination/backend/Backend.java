@@ -6,6 +6,8 @@ import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Query;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.SessionNews;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -30,6 +32,11 @@ public interface Backend {
 
     /** As {@link io.reactorraft.SelfManagedGroup#onMembershipEnd}. A client is no member. */
     default void onMembershipEnd(Supplier<Mono<Void>> cancelWork) {}
+
+    /** As {@link io.reactorraft.SelfManagedGroup#onlyGroupFor}, but zero if that is unknown. Empty: the group does not manage itself. */
+    default Optional<Duration> onlyGroupFor() {
+        return Optional.empty();
+    }
 
     /** The command may be applied more than once. Errors: as {@link io.reactorraft.RaftNode#propose}. */
     Mono<Result> propose(Command command);

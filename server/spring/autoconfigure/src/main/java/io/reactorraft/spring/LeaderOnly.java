@@ -50,6 +50,18 @@ public @interface LeaderOnly {
     /** How often a run is repeated if it was broken off, as by the death of its instance: 0 to 10. A run that threw is not repeated. */
     int repeats() default 0;
 
+    /** How often a run that has failed is tried again, also by the next owner: 0 to 100. Later firings wait for the retries. */
+    int retries() default 0;
+
+    /** The pause before each retry, with a unit. Empty: 10s. May have placeholders and expressions. */
+    String retryDelay() default "";
+
+    /**
+     * How long a run may take, with a unit. Then its thread is interrupted, or its publisher is cancelled, and the run has failed. Empty:
+     * no limit. May have placeholders and expressions.
+     */
+    String timeout() default "";
+
     /** False: the group does not remember this job. The job then costs no writes, and a firing may be lost or run twice. */
     boolean remember() default true;
 }

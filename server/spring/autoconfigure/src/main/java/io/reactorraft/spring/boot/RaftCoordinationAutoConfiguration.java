@@ -67,7 +67,7 @@ public class RaftCoordinationAutoConfiguration {
     }
 
     @SuppressWarnings("unchecked") // the library does not show the class of its state
-    private static boolean hasThePart(RaftNode<?, ?> node) {
+    static boolean hasThePart(RaftNode<?, ?> node) {
         try {
             node.part((Class<StateMachine<Object, Object>>) Coordination.state().getClass());
             return true;

@@ -19,6 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -40,6 +41,7 @@ import reactor.core.scheduler.Schedulers;
         })
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @Conditional(RaftDisabledAutoConfiguration.OnRaftDisabled.class)
+@Import(JobBeans.class)
 public class RaftDisabledAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(RaftDisabledAutoConfiguration.class);
 

@@ -3,14 +3,16 @@ package io.reactorraft.spring.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.form.Instance;
+import io.reactorraft.spring.boot.internal.jobs.JobList;
 import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.internal.jobs.RememberedJobs;
+import io.reactorraft.spring.boot.internal.jobs.RunningJobs;
 import io.reactorraft.spring.boot.internal.monitoring.CallMeters;
 import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
 import io.reactorraft.spring.boot.internal.monitoring.JobMeters;
 import io.reactorraft.spring.boot.internal.monitoring.JobsEndpoint;
 import io.reactorraft.spring.boot.internal.monitoring.LockMeters;
-import io.reactorraft.spring.boot.internal.monitoring.OverdueJobs;
+import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -53,19 +55,16 @@ public class RaftJobsActuatorAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({MeterRegistry.class, Coordination.class})
     @ConditionalOnSingleCandidate(MeterRegistry.class)
-    @ConditionalOnBean(RememberedJobs.class)
+    @ConditionalOnBean({RunningJobs.class, Coordination.class})
     static class JobMetersConfiguration {
-
-        @Bean
-        JobMeters raftJobMeters(MeterRegistry registry) {
-            return new JobMeters(registry);
-        }
-
         @Bean
         @Lazy
-        OverdueJobs raftOverdueJobs(MeterRegistry registry, Coordination coordination) {
-            return new OverdueJobs(
-                    registry, Mono.defer(() -> coordination.admin().jobs()));
+        JobMeters raftJobMeters(MeterRegistry registry, Coordination coordination, JobProperties properties) {
+            Mono<JobList> list = Mono.defer(() -> JobList.of(coordination.admin()))
+                    .flatMap(jobs -> jobs.byId().isEmpty()
+                            ? coordination.admin().remembersJobs().map(remembers -> new JobList(Map.of(), remembers))
+                            : Mono.just(jobs));
+            return new JobMeters(registry, list, properties.maxMetered());
         }
     }
 

@@ -3,30 +3,41 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
+import io.reactorraft.spring.boot.internal.client.ClientMoves;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Instance;
-import io.reactorraft.spring.boot.internal.jobs.JobListener;
+import io.reactorraft.spring.boot.internal.form.Runner;
+import io.reactorraft.spring.boot.internal.jobs.JobSchedulingProcessor;
 import io.reactorraft.spring.boot.internal.jobs.LeaderGuards;
 import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.internal.jobs.RememberedJobs;
+import io.reactorraft.spring.boot.internal.jobs.RunningJobs;
 import io.reactorraft.spring.boot.internal.jobs.SchedulingTakeover;
+import io.reactorraft.spring.boot.internal.placement.JobPlacement;
+import io.reactorraft.spring.boot.internal.placement.LeaderMoves;
+import io.reactorraft.spring.boot.internal.placement.PlacementLifecycle;
+import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import java.time.Duration;
+import java.util.Optional;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.scheduling.TaskScheduler;
 import reactor.core.publisher.Mono;
 
 /** Has the group remember the scheduled {@code @LeaderOnly} methods, and has the node wait for running methods. */
 @AutoConfiguration(after = {RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class})
 @ConditionalOnBean(Instance.class)
-@EnableConfigurationProperties(JobProperties.class)
+@Import(JobBeans.class)
 public class RaftJobsAutoConfiguration {
 
     /** Only a group that manages itself calls these hooks. */
@@ -43,19 +54,54 @@ public class RaftJobsAutoConfiguration {
         };
     }
 
+    /** One-time tasks need it without the memory, too. */
+    @Bean
+    @ConditionalOnClass(name = "io.reactorraft.coordination.Coordination")
+    static SchedulingTakeover raftSchedulingTakeover() {
+        return new SchedulingTakeover();
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Coordination.class)
     @ConditionalOnBean({Instance.class, Coordination.class})
     @Conditional(OnJobMemory.class)
     static class MemoryConfiguration {
 
+        /** An instance without jobs needs it, too: it may lead instances that have some. */
         @Bean
-        static SchedulingTakeover raftSchedulingTakeover() {
-            return new SchedulingTakeover();
+        @Lazy(false)
+        PlacementLifecycle raftJobPlacement(
+                ListableBeanFactory beans, Instance instance, LeaderOnlyProcessor leaderOnly) {
+            return new PlacementLifecycle(() -> moves(beans, instance)
+                    .map(moves ->
+                            new JobPlacement(beans.getBean(Coordination.class), instance, leaderOnly.guards(), moves)));
+        }
+
+        private static Optional<LeaderMoves> moves(ListableBeanFactory beans, Instance instance) {
+            if (instance.form() == Form.STANDALONE || Form.hasTestNode(beans)) {
+                return Optional.empty();
+            }
+            if (instance.form() == Form.SERVERS) {
+                return Optional.of(
+                        beans.getBean(RaftLeadership.class) instanceof ApplicationLeadership leadership
+                                ? new ClientMoves(beans.getBean(Coordination.class), leadership, instance)
+                                : LeaderMoves.NONE);
+            }
+            RaftNode<?, ?> node = beans.getBeanProvider(RaftNode.class).getIfUnique();
+            return node != null && RaftCoordinationAutoConfiguration.hasThePart(node)
+                    ? Optional.of(LeaderMoves.of(node))
+                    : Optional.empty();
+        }
+
+        /** Spring interrupts the threads of a scheduler when it destroys the scheduler, which is after the last phase. */
+        private static Interruptions interruptions(ListableBeanFactory beans) {
+            boolean waits = beans.getBeanProvider(TaskScheduler.class).stream().anyMatch(Interruptions::waitsForTasks);
+            Runner runner = beans.getBean(Runner.class);
+            return new Interruptions(beans.getBean(Shutdown.class)::hasBegun, () -> !waits && runner.isPastItsPhase());
         }
 
         /** Lazy, because only an application with {@code @EnableScheduling} and such a method needs it. */
-        @Bean
+        @Bean(JobSchedulingProcessor.MEMORY)
         @Lazy
         RememberedJobs raftRememberedJobs(
                 Coordination coordination,
@@ -63,18 +109,18 @@ public class RaftJobsAutoConfiguration {
                 Instance instance,
                 LeaderOnlyProcessor leaderOnly,
                 ObjectProvider<RaftNode<?, ?>> node,
-                ObjectProvider<JobListener> listeners) {
+                ListableBeanFactory beans) {
             Mono<Boolean> remembers = Mono.defer(() -> coordination.admin().remembersJobs());
             RaftNode<?, ?> member = node.getIfUnique();
             return new RememberedJobs(
-                    coordination,
+                    beans.getBean(RunningJobs.class),
                     leadership,
                     leaderOnly.guards(),
                     member == null
                             ? remembers
                             : lacksThePart(member).flatMap(lacks -> lacks ? Mono.just(false) : remembers),
                     instance.form() == Form.FIXED,
-                    listeners.orderedStream().toList());
+                    interruptions(beans));
         }
 
         /** While members lack the part, the coordination can answer nothing. The read keeps a replica that is behind from saying so. */

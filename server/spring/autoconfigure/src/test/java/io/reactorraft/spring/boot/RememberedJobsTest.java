@@ -26,13 +26,11 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -205,8 +203,6 @@ class RememberedJobsTest {
                 .run(context -> {
                     assertThat(nextOf("suspending").firing).isEmpty();
                     assertThat(jobs(context)).isEmpty();
-                    assertThat(context.getBean(ScheduledTaskHolder.class))
-                            .isExactlyInstanceOf(ScheduledAnnotationBeanPostProcessor.class);
 
                     context.getBean(TestRaft.class).moveLeadershipTo("n2");
                     var calls = context.getBean(MeterRegistry.class)
@@ -405,20 +401,6 @@ class RememberedJobsTest {
                 });
     }
 
-    @Test
-    void aClaimedFiringRunsAlsoIfTheSchedulerHasShutDown() {
-        JobApplication.withMemory()
-                .withBean("daily", Daily.class, Daily::new)
-                .withBean("taskScheduler", ThreadPoolTaskScheduler.class, () -> scheduler("usual"))
-                .run(context -> {
-                    assertThat(next(seen).thread).startsWith("usual");
-                    context.getBean(ThreadPoolTaskScheduler.class).initiateShutdown();
-                    context.getBean(TestRaft.class).moveLeadershipTo("n2");
-                    context.getBean(TestRaft.class).gainLeadership();
-                    assertThat(next(seen).thread).isEqualTo("raft-job-daily.run");
-                });
-    }
-
     class Stuck {
         private final CompletableFuture<Void> mayEnd;
 
@@ -481,46 +463,12 @@ class RememberedJobsTest {
                 });
     }
 
-    @LeaderOnly(jobId = "same")
-    static class SameId {
-        @Scheduled(cron = "@daily")
-        void one() {}
-
-        @Scheduled(cron = "@daily")
-        void two() {}
-    }
-
-    static class BareNumber {
-        @LeaderOnly(maxLateness = "30")
-        @Scheduled(cron = "@daily")
-        void run() {}
-    }
-
-    static class ManyRepeats {
-        @LeaderOnly(repeats = 11)
-        @Scheduled(cron = "@daily")
-        void run() {}
-    }
-
     @Test
-    void whatCannotWorkEndsTheStartWithItsReason() {
-        refused(SameId.class, SameId::new, "its job has the id 'same'");
-        refused(BareNumber.class, BareNumber::new, "'30', which is no duration with a unit");
-        refused(ManyRepeats.class, ManyRepeats::new, "0 to 10 times");
+    void theSessionHasTheTimeOfTheProperty() {
         JobApplication.withMemory()
                 .withPropertyValues("reactor-raft.coordination.session-time=15")
                 .run(context ->
                         assertThat(context).getFailure().rootCause().hasMessageContaining("session-time is 15 ms"));
-    }
-
-    private static <T> void refused(Class<T> type, Supplier<T> bean, String reason) {
-        JobApplication.withMemory()
-                .withBean(type, bean)
-                .run(context -> assertThat(context).getFailure().hasMessageContaining(reason));
-    }
-
-    @Test
-    void theSessionHasTheTimeOfTheProperty() {
         JobApplication.withMemory()
                 .withPropertyValues("reactor-raft.coordination.session-time=42s")
                 .run(context -> {

@@ -5,6 +5,7 @@ import io.reactorraft.Role;
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.Leader;
+import io.reactorraft.coordination.backend.Candidate;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     private final String instance;
     private final Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-leadership"));
     private final Sinks.Many<Leadership> changes = Sinks.many().replay().latest();
-    private final Disposable.Swap standing = Disposables.swap();
+    private final Candidate candidate = new Candidate(NAME, Flux.defer(this::campaign), Schedulers.parallel());
     private final Disposable.Swap watching = Disposables.swap();
     private volatile Sinks.Empty<Void> givenUp = Sinks.empty(); // a new one for each grant
     private volatile State state = new State(0, null, null);
@@ -89,12 +90,12 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     public void stand() {
         watching.update(election.get()
                 .leaders()
-                .retryWhen(again("follow"))
+                .retryWhen(again())
                 .publishOn(thread, 1)
                 .subscribe(leader -> saw(
                         leader.map(Leader::instance).orElse(null),
                         leader.map(Leader::fence).orElse(0L))));
-        standing.update(candidacy());
+        candidate.stand();
     }
 
     /** Gives the leadership to a waiting instance, if there is one, and waits for it again. */
@@ -104,9 +105,16 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
         }
     }
 
+    /** Leaves the queue for a while, so that another instance is next. May block. */
+    public void stepAside(Duration time) {
+        if (!isLeader()) {
+            candidate.stepAside(time);
+        }
+    }
+
     /** Gives the leadership up for good, or the wish for it. */
     public void withdraw() {
-        standing.dispose();
+        candidate.withdraw();
     }
 
     /** Completes once an instance leads. */
@@ -114,12 +122,10 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
         return changes().filter(now -> now.leaderId() != null).next().then();
     }
 
-    private Disposable candidacy() {
+    private Flux<Void> campaign() {
         return election.get()
                 .whileLeader(grant -> Flux.using(() -> begin(grant), begun -> untilGivenUp(), this::end))
-                .retryWhen(Retry.indefinitely().filter(GivenUp.class::isInstance))
-                .retryWhen(again("campaign for"))
-                .subscribe();
+                .retryWhen(Retry.indefinitely().filter(GivenUp.class::isInstance));
     }
 
     /**
@@ -130,11 +136,10 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
         return OwnThreads.after(givenUp.asMono()).then(Mono.error(GivenUp::new));
     }
 
-    private static Retry again(String what) {
+    private static Retry again() {
         return Retry.fixedDelay(Long.MAX_VALUE, PAUSE_AFTER_FAILURE)
                 .doBeforeRetry(retry -> LOG.warn(
-                        "This instance cannot {} the leadership of the application, and tries again: {}",
-                        what,
+                        "This instance cannot follow the leadership of the application, and tries again: {}",
                         retry.failure().getMessage()));
     }
 
@@ -177,7 +182,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     /** Completes the changes. */
     @Override
     public void close() {
-        standing.dispose();
+        candidate.withdraw();
         watching.dispose();
         thread.schedule(() -> {
             show(new State(state.term, null, null));

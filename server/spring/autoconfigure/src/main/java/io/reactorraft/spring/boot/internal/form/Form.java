@@ -41,7 +41,7 @@ public enum Form {
         List<String> servers =
                 properties.bind(SERVERS_PROPERTY, Bindable.listOf(String.class)).orElse(List.of());
         if (servers.stream().anyMatch(StringUtils::hasText)) {
-            return beans != null && beans.containsBeanDefinition(TEST_NODE) ? STANDALONE : SERVERS;
+            return beans != null && hasTestNode(beans) ? STANDALONE : SERVERS;
         }
         boolean hasBean = beans != null && beans.getBeanNamesForType(Discovery.class, true, false).length > 0;
         if (!hasBean && beans != null && TestWithoutGroup.isIn(beans, environment)) {
@@ -60,5 +60,10 @@ public enum Form {
     /** Whether the group remembers jobs. A group with fixed members has to ask, since the coordination's part closes its way back. */
     public boolean remembersJobs(Environment environment) {
         return Binder.get(environment).bind(MEMORY_PROPERTY, Boolean.class).orElse(this != FIXED);
+    }
+
+    /** Whether a test plays the other members. */
+    public static boolean hasTestNode(ListableBeanFactory beans) {
+        return beans.containsBeanDefinition(TEST_NODE);
     }
 }

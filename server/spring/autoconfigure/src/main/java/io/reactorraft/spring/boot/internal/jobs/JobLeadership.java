@@ -2,14 +2,16 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.backend.Candidate;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -20,16 +22,16 @@ import reactor.util.retry.Retry;
 
 /** This instance as a candidate for one leadership with a name. */
 public final class JobLeadership implements NamedLeaderships.Candidate {
-    private static final Logger LOG = LoggerFactory.getLogger(JobLeadership.class);
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+    /** Instances that find a leadership vacant all ask for it, and so wait for a moment. */
+    private static final Duration SERIOUS_WAIT = Duration.ofSeconds(1);
 
-    private final String name;
     private final Election election;
     private final Supplier<String> instance;
     private final Consumer<Boolean> told;
     private final Sinks.Empty<Void> hasLed = Sinks.empty();
-    private final Disposable.Swap standing = Disposables.swap();
+    private final Candidate candidate;
+    private final Disposable.Swap watching = Disposables.swap();
+    private volatile BooleanSupplier wants = () -> false;
     private volatile @Nullable Term term;
 
     /** The leadership from a grant until its loss. {@code over} completes on the thread that loses it, which waits for subscribers. */
@@ -56,21 +58,57 @@ public final class JobLeadership implements NamedLeaderships.Candidate {
      */
     public JobLeadership(String name, Election election, Supplier<String> instance, Consumer<Boolean> told) {
         this.told = told;
-        this.name = name;
+        this.candidate = new Candidate(name, Flux.defer(() -> election.whileLeader(this::lead)), Schedulers.parallel());
         this.election = election;
         this.instance = instance;
     }
 
     @Override
     public void stand() {
-        standing.update(election.whileLeader(this::lead)
-                .retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_PAUSE)
-                        .maxBackoff(LONGEST_PAUSE)
-                        .doBeforeRetry(retry -> LOG.warn(
-                                "This instance cannot campaign for the leadership '{}', and tries again: {}",
-                                name,
-                                retry.failure().getMessage())))
+        want(() -> true);
+    }
+
+    @Override
+    public void standIfUnwanted(Function<Mono<Void>, Mono<Void>> afterCalls) {
+        AtomicBoolean isUnwanted = new AtomicBoolean(isHeld());
+        want(isUnwanted::get);
+        Function<Boolean, Mono<Void>> set = now -> Mono.fromRunnable(() -> {
+            isUnwanted.set(now);
+            follow();
+        });
+        Mono<Void> giveWay = OwnThreads.after(Mono.empty().hide()).then(set.apply(false));
+        Flux<Void> untilWanted = Flux.defer(election::contested)
+                .switchMap(waits -> waits ? Mono.delay(SERIOUS_WAIT).then(afterCalls.apply(giveWay)) : set.apply(true));
+        watching.update(election.leader()
+                .switchMap(leader -> leader.isEmpty()
+                        ? set.apply(true)
+                        : leader.get().equals(instance.get()) ? untilWanted : giveWay)
+                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, SERIOUS_WAIT))
                 .subscribe());
+    }
+
+    private void want(BooleanSupplier wish) {
+        watching.update(null);
+        wants = wish;
+        follow();
+    }
+
+    /** A withdrawal may block, so no lock orders the callers. The last of them sees the last wish. */
+    private void follow() {
+        boolean wanted;
+        do {
+            wanted = wants.getAsBoolean();
+            if (wanted) {
+                candidate.stand();
+            } else {
+                candidate.withdraw();
+            }
+        } while (wanted != wants.getAsBoolean());
+    }
+
+    @Override
+    public Mono<Void> hasLed() {
+        return hasLed.asMono();
     }
 
     private Publisher<Void> lead(Grant grant) {
@@ -92,7 +130,7 @@ public final class JobLeadership implements NamedLeaderships.Candidate {
 
     @Override
     public void withdraw() {
-        standing.update(null);
+        want(() -> false);
     }
 
     @Override

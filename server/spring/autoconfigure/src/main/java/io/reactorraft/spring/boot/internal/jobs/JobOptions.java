@@ -5,16 +5,15 @@ import io.reactorraft.coordination.Schedule;
 import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Optional;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
-import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.StringValueResolver;
 
 /** Reads what {@link LeaderOnly} says of the job of one {@code @Scheduled}. */
 record JobOptions(LeaderOnly annotation, Method method, StringValueResolver resolver) {
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
     /** Without an id, a job is its bean and method. Each further {@code @Scheduled} of the method adds its number. */
     Job job(String beanName, Scheduled scheduled, Schedule schedule) {
@@ -25,23 +24,31 @@ record JobOptions(LeaderOnly annotation, Method method, StringValueResolver reso
                         .indexOf(scheduled)
                 + 1;
         Job job = Job.of(number > 1 ? id + "-" + number : id, schedule).repeats(annotation.repeats());
-        String lateness = resolve(annotation.maxLateness());
-        return lateness.isEmpty() ? job : job.maxLateness(duration(lateness));
+        Job retried = job.retries(
+                annotation.retries(),
+                duration("retryDelay", annotation.retryDelay()).orElse(RETRY_DELAY));
+        Job limited =
+                duration("timeout", annotation.timeout()).map(retried::timeout).orElse(retried);
+        return duration("maxLateness", annotation.maxLateness())
+                .map(limited::maxLateness)
+                .orElse(limited);
     }
 
     /** A bare number could be meant in the {@code timeUnit} of {@code @Scheduled}, or in milliseconds. */
-    private static Duration duration(String text) {
-        if (!text.matches("[0-9]+[a-zA-Z]+|[pP].+")) {
-            throw new IllegalArgumentException(
-                    "maxLateness is '" + text + "', which is no duration with a unit, such as 90s, 30m or 2h");
+    private Optional<Duration> duration(String attribute, String given) {
+        String text = resolve(given);
+        if (text.isEmpty()) {
+            return Optional.empty();
         }
-        return DurationStyle.detectAndParse(text);
-    }
-
-    /** Such a method returns before its work has begun, so the end of its run cannot be seen. */
-    boolean isAsync(Class<?> type) {
-        return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(Async.class)
-                || MergedAnnotations.from(type, SearchStrategy.TYPE_HIERARCHY).isPresent(Async.class);
+        String mistake = attribute + " is '" + text + "', which is no duration with a unit, such as 90s, 30m or 2h";
+        if (!text.matches("[0-9]+[a-zA-Z]+|[pP].+")) {
+            throw new IllegalArgumentException(mistake);
+        }
+        try {
+            return Optional.of(DurationStyle.detectAndParse(text));
+        } catch (IllegalArgumentException unknownUnit) {
+            throw new IllegalArgumentException(mistake, unknownUnit);
+        }
     }
 
     String resolve(String text) {

@@ -1,10 +1,11 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
-import io.reactorraft.coordination.Schedule;
+import io.reactorraft.coordination.Job;
 import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
+import java.time.ZoneId;
 import java.util.Objects;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +13,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.config.OneTimeTask;
 import org.springframework.util.StringValueResolver;
 
 /**
@@ -19,6 +21,9 @@ import org.springframework.util.StringValueResolver;
  * {@link JobRegistrar} then makes a job of Spring's task.
  */
 public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostProcessor {
+    /** The name of the bean {@link RememberedJobs}, which is there if the group remembers jobs. */
+    public static final String MEMORY = "raftRememberedJobs";
+
     private static final Logger LOG = LoggerFactory.getLogger(JobSchedulingProcessor.class);
 
     private final JobRegistrar registrar;
@@ -45,7 +50,6 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
     public void setBeanFactory(BeanFactory factory) {
         super.setBeanFactory(factory);
         beans = factory;
-        registrar.runWith(() -> factory.getBean(RememberedJobs.class));
     }
 
     @Override
@@ -68,37 +72,63 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
         String beanName = Objects.requireNonNull(beanInWork.get());
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         LeaderOnly annotation = LeaderOnlyMethods.annotationOf(method, type);
-        JobOptions options = annotation == null ? null : new JobOptions(annotation, method, resolver);
-        if (options == null || !isRemembered(options, beanName, type)) {
-            registrar.read(null, () -> super.processScheduled(scheduled, method, bean));
-            return;
-        }
-        BiFunction<Schedule, Runnable, ScheduledMethod> toJob = (schedule, task) -> ScheduledMethod.of(
-                options.job(beanName, scheduled, schedule),
-                options.annotation().value(),
-                bean,
-                method,
-                task,
-                scheduled.scheduler());
         registrar.read(
-                new JobRegistrar.Reading(() -> options.resolve(scheduled.zone()), toJob),
+                task -> annotation == null
+                        ? null
+                        : take(
+                                new ScheduledMethod(
+                                        annotation.value(),
+                                        bean,
+                                        method,
+                                        task,
+                                        scheduled.scheduler(),
+                                        new TaskHandle()),
+                                new MarkedMethod(method, type, annotation),
+                                scheduled,
+                                beanName),
                 () -> super.processScheduled(scheduled, method, bean));
     }
 
-    private boolean isRemembered(JobOptions options, String beanName, Class<?> type) {
-        if (!options.annotation().remember()) {
+    /** Beans are asked for when the task starts, since processors are made before other beans. */
+    private JobRegistrar.@Nullable Taken take(
+            ScheduledMethod method, MarkedMethod marked, Scheduled scheduled, String beanName) {
+        BeanFactory all = Objects.requireNonNull(beans);
+        if (method.task() instanceof OneTimeTask) {
+            return new JobRegistrar.Taken(
+                    method.handle(),
+                    method,
+                    spring -> new OneTimeRun(
+                                    method,
+                                    all.getBean(LeaderOnlyProcessor.class).guards(),
+                                    Objects.requireNonNull(spring.getScheduler()))
+                            .start());
+        }
+        if (!isRemembered(marked, beanName)) {
+            return null;
+        }
+        JobOptions options = new JobOptions(marked.annotation(), marked.method(), resolver);
+        Function<ZoneId, Job> job = zone -> options.job(
+                beanName, scheduled, TaskSchedules.of(method.task(), options.resolve(scheduled.zone()), zone));
+        return new JobRegistrar.Taken(
+                job.apply(ZoneId.systemDefault()).id(),
+                method,
+                spring -> all.getBean(RememberedJobs.class).start(method, job, spring));
+    }
+
+    private boolean isRemembered(MarkedMethod marked, String beanName) {
+        BeanFactory all = Objects.requireNonNull(beans);
+        if (!marked.annotation().remember() || !all.containsBean(MEMORY)) {
             return false;
         }
-        BeanFactory all = Objects.requireNonNull(beans);
         boolean hasIdentity = (all.containsBean(beanName) && !all.isPrototype(beanName))
-                || !options.annotation().jobId().isEmpty();
-        if (hasIdentity && !options.isAsync(type)) {
+                || !marked.annotation().jobId().isEmpty();
+        if (hasIdentity && !marked.isAsync()) {
             return true;
         }
         LOG.warn(
                 "The group does not remember the job {}.{}, so a firing may be lost or run twice: {}, or set remember = false",
-                type.getName(),
-                options.method().getName(),
+                marked.type().getName(),
+                marked.method().getName(),
                 hasIdentity
                         ? "an @Async method returns before its run has ended. Remove @Async"
                         : "its bean is a prototype or has no name. Give the job a jobId");
@@ -113,7 +143,7 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
 
     @Override
     public void postProcessBeforeDestruction(Object bean, String beanName) {
-        registrar.forget(bean);
+        registrar.jobsOf(bean).forEach(method -> method.handle().cancel(false));
         super.postProcessBeforeDestruction(bean, beanName);
     }
 }

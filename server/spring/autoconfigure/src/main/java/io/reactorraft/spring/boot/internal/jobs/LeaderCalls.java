@@ -18,6 +18,7 @@ final class LeaderCalls {
     private final Sinks.Many<Boolean> taking = Sinks.many().replay().latestOrDefault(true);
     private Sinks.Empty<Void> refusing = Sinks.empty();
     private Sinks.@Nullable Empty<Void> idle;
+    private volatile boolean isOverdue;
     private int running;
 
     /** The handovers that are under way, and one for a stop. */
@@ -47,16 +48,6 @@ final class LeaderCalls {
         }
         running++;
         return true;
-    }
-
-    /**
-     * Begins a call that nobody else would make: the run of a firing that is claimed. {@link #end} has to follow.
-     *
-     * @return whether a stop or handover will wait for the call. It may be past its wait already
-     */
-    synchronized boolean beginAnyway() {
-        running++;
-        return refusals == 0;
     }
 
     /** Whether this is part of a call that runs, on this thread or in this subscription. */
@@ -112,6 +103,7 @@ final class LeaderCalls {
     }
 
     void cancelPublishers() {
+        isOverdue = true;
         overdue.tryEmitEmpty();
     }
 
@@ -147,6 +139,21 @@ final class LeaderCalls {
             refusing = Sinks.empty();
             taking.tryEmitNext(true);
         }
+    }
+
+    /** Takes no calls, waits for those that run, and takes calls again once {@code change} has ended. */
+    Mono<Void> between(Mono<Void> change) {
+        return Mono.using(
+                () -> {
+                    refuse();
+                    return this;
+                },
+                same -> idle().then(change),
+                LeaderCalls::resume);
+    }
+
+    boolean isOverdue() {
+        return isOverdue;
     }
 
     /** Takes no more calls. */

@@ -4,27 +4,35 @@ import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
 /** The leaderships that {@link LeaderOnly} methods need, and the calls that run under each. This instance stands for those with a name. */
 public final class LeaderGuards {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderGuards.class);
 
+    private static final ThreadLocal<CallListener> WATCHER = new ThreadLocal<>();
+
     private final LeadershipNames names;
     private final Supplier<@Nullable NamedLeaderships> library;
     private final Guard group;
     private final Map<String, Guard> named = new ConcurrentHashMap<>();
-    private final Map<String, Integer> jobsByName = new HashMap<>();
+    private final LeaderCalls ofRuntimeJobs;
+    private final Map<Object, JobOffer.Item> runnable = new ConcurrentHashMap<>();
+    private final Set<MarkedMethod> required = ConcurrentHashMap.newKeySet();
+    private final Sinks.One<Mono<Void>> readiness = Sinks.one();
     private final Set<Mono<Void>> jobs = ConcurrentHashMap.newKeySet();
     private volatile CallListener listener = (method, runs) -> {};
     private State state = State.WAITING;
@@ -35,8 +43,11 @@ public final class LeaderGuards {
         LEFT
     }
 
-    /** {@code candidate}: null for the leadership of the group. */
-    record Guard(RequiredLeadership leadership, LeaderCalls calls, NamedLeaderships.@Nullable Candidate candidate) {
+    /** {@code standing}: null for the leadership of the group. */
+    record Guard(
+            RequiredLeadership leadership,
+            LeaderCalls calls,
+            @Nullable NamedStanding standing) {
 
         /** Work that has lost its leadership holds nobody up. */
         Mono<Void> callsEnded() {
@@ -49,6 +60,7 @@ public final class LeaderGuards {
         this.names = names;
         this.library = library;
         this.group = new Guard(group, new LeaderCalls(), null);
+        this.ofRuntimeJobs = this.group.calls.besides();
     }
 
     /** For the text in the annotation. An empty name stands for the group. */
@@ -63,32 +75,59 @@ public final class LeaderGuards {
         return names.of(text);
     }
 
-    /** A remembered job stands for the named leadership from now on, until {@link #removeJob}. Other calls go by {@code movable}. */
+    /** A remembered job may stand for the named leadership from now on. Other calls go by {@code movable}. */
     Guard addJob(String text, RequiredLeadership movable) {
-        Guard standing = of(text);
-        Guard shared = new Guard(movable, standing.calls, standing.candidate);
-        synchronized (this) {
-            named.put(names.of(text), shared);
-            jobsByName.merge(names.of(text), 1, Integer::sum);
-        }
+        Guard before = of(text);
+        Guard shared = new Guard(movable, before.calls, before.standing);
+        named.put(names.of(text), shared);
         return shared;
     }
 
-    /** Leaves the standing to the jobs of this name, so that the group can move the leadership. */
-    synchronized void leaveToJobs(String text) {
-        NamedLeaderships.Candidate candidate = of(text).candidate;
-        if (candidate != null && state == State.STANDING && jobsByName.containsKey(names.of(text))) {
-            candidate.withdraw();
-        }
+    /** The runs of jobs that are made at run time. They have no guard, but a shutdown ends them as it ends calls. */
+    LeaderCalls ofRuntimeJobs() {
+        return ofRuntimeJobs;
     }
 
-    /** Other methods may still need the leadership. */
-    synchronized void removeJob(String text) {
-        NamedLeaderships.Candidate candidate = of(text).candidate;
-        Integer left = jobsByName.computeIfPresent(names.of(text), (name, count) -> count == 1 ? null : count - 1);
-        if (candidate != null && state == State.STANDING && left == null) {
-            candidate.stand();
-        }
+    /** While subscribed, this instance can run the job. */
+    Mono<Void> offering(JobOffer.Item job) {
+        return Mono.using(
+                Object::new,
+                key -> {
+                    runnable.put(key, job);
+                    return Mono.never();
+                },
+                runnable::remove);
+    }
+
+    /** What this instance can run now. */
+    public JobOffer offer() {
+        return isClosed() ? JobOffer.NONE : new JobOffer(Set.copyOf(runnable.values()));
+    }
+
+    /** For these names, another instance can run all that this one can, and more. */
+    public void outrank(Set<String> leaderships) {
+        named.forEach((name, guard) -> Objects.requireNonNull(guard.standing).outrank(leaderships.contains(name)));
+    }
+
+    /** Whether this instance has the leadership; empty: that of the group. */
+    public boolean holds(String name) {
+        Guard guard = name.isEmpty() ? group : named.get(name);
+        return guard != null && guard.leadership.isHeld();
+    }
+
+    /** Whether the shutdown has begun. */
+    public synchronized boolean isClosed() {
+        return state == State.LEFT;
+    }
+
+    /** Jobs wait for this signal. Without a call before {@link #stand}, they wait for nothing. */
+    public void readyAfter(Mono<Void> signal) {
+        readiness.tryEmitValue(signal);
+    }
+
+    /** Completes once the application is ready for jobs. */
+    Mono<Void> ready() {
+        return readiness.asMono().flatMap(signal -> signal);
     }
 
     /** A shutdown waits for a remembered job, too, until the outcome of its last run is recorded. */
@@ -97,10 +136,29 @@ public final class LeaderGuards {
         jobEnded.doFinally(signal -> jobs.remove(jobEnded)).subscribe();
     }
 
-    /** Refuses a name that has no effect in this application. */
-    void require(String name, Method method) {
+    /** Notes a method of the application. Refuses a name that has no effect in this application. */
+    void require(MarkedMethod marked, boolean isSwitchedOn) {
+        String text = marked.annotation().value();
+        NamedStanding standing = require(text, marked.method()).standing;
+        if (!marked.hasSchedule() || !required.add(marked)) {
+            return;
+        }
+        if (standing != null) {
+            standing.addSchedule();
+        }
+        if (standing != null && isSwitchedOn) {
+            ready().doOnSuccess(now -> standing.enable()).subscribe();
+        }
+        if (isSwitchedOn && marked.recurs() && marked.whyNotRemembered() != null) {
+            String id = ClassUtils.getUserClass(marked.type()).getName() + "."
+                    + marked.method().getName();
+            ready().then(offering(new JobOffer.Item(names.of(text), id))).subscribe();
+        }
+    }
+
+    private Guard require(String name, Method method) {
         try {
-            of(name);
+            return of(name);
         } catch (RuntimeException refused) {
             throw new IllegalStateException(
                     "@LeaderOnly(\"" + name + "\") on " + method + " cannot work: " + refused.getMessage(), refused);
@@ -115,7 +173,8 @@ public final class LeaderGuards {
                             + " reactor-raft.jobs.memory=true, or add the library to the dependencies of the application");
         }
         NamedLeaderships.Candidate candidate = all.candidate(name);
-        return addOnce(name, new Guard(candidate, group.calls.besides(), candidate));
+        LeaderCalls calls = group.calls.besides();
+        return addOnce(name, new Guard(candidate, calls, new NamedStanding(candidate, calls)));
     }
 
     private synchronized Guard addOnce(String name, Guard added) {
@@ -123,8 +182,8 @@ public final class LeaderGuards {
         if (known != null) {
             return known;
         }
-        if (state == State.STANDING && added.candidate != null) {
-            added.candidate.stand();
+        if (state == State.STANDING && added.standing != null) {
+            added.standing.start();
         }
         if (state == State.LEFT) {
             added.calls.close();
@@ -135,13 +194,14 @@ public final class LeaderGuards {
     /** The application is about to start its jobs. */
     public synchronized void stand() {
         state = State.STANDING;
-        candidates().forEach(NamedLeaderships.Candidate::stand);
+        readyAfter(Mono.empty());
+        standings().forEach(NamedStanding::start);
     }
 
     /** Completes once each leadership with a name has an instance that leads. */
     public Mono<Void> decided() {
         return Mono.when(
-                candidates().stream().map(NamedLeaderships.Candidate::decided).toList());
+                standings().stream().map(each -> each.candidate().decided()).toList());
     }
 
     /**
@@ -153,11 +213,15 @@ public final class LeaderGuards {
         synchronized (this) {
             state = State.LEFT;
         }
+        standings().forEach(NamedStanding::leave);
+        ofRuntimeJobs.close();
         for (Guard guard : all()) {
             guard.calls.close();
-            NamedLeaderships.Candidate candidate = guard.candidate;
-            if (candidate != null) {
-                guard.callsEnded().doFinally(signal -> candidate.withdraw()).subscribe();
+            NamedStanding standing = guard.standing;
+            if (standing != null) {
+                guard.callsEnded()
+                        .doFinally(signal -> standing.candidate().withdraw())
+                        .subscribe();
             }
         }
         return group.callsEnded();
@@ -179,6 +243,11 @@ public final class LeaderGuards {
             over.onErrorComplete().doFinally(signal -> group.calls.resume()).subscribe();
             return group.callsEnded().timeout(limit, Mono.fromRunnable(() -> warnOfACall("The handover", limit)));
         });
+    }
+
+    /** Takes no calls under the group's leadership until the running calls have ended, and then the handover has. */
+    public Mono<Void> betweenGroupCalls(Mono<Void> handover) {
+        return group.calls.between(handover);
     }
 
     /**
@@ -205,8 +274,29 @@ public final class LeaderGuards {
         listener = calls;
     }
 
-    CallListener listener() {
-        return listener;
+    /** A guard has let a call run, or has skipped it. */
+    void called(Method method, boolean runs) {
+        listener.called(method, runs);
+        CallListener watcher = WATCHER.get();
+        if (watcher != null) {
+            watcher.called(method, runs);
+        }
+    }
+
+    /** Runs the task, and answers whether a guard has skipped its call of the method. */
+    boolean skips(Method method, Runnable task) {
+        AtomicReference<@Nullable Boolean> ran = new AtomicReference<>();
+        WATCHER.set((called, runs) -> {
+            if (called.getName().equals(method.getName())) {
+                ran.compareAndSet(null, runs);
+            }
+        });
+        try {
+            task.run();
+        } finally {
+            WATCHER.remove();
+        }
+        return Boolean.FALSE.equals(ran.get());
     }
 
     /** Whether this thread runs a call. */
@@ -216,6 +306,7 @@ public final class LeaderGuards {
 
     public void cancelPublishers() {
         all().forEach(guard -> guard.calls.cancelPublishers());
+        ofRuntimeJobs.cancelPublishers();
     }
 
     private synchronized List<Guard> all() {
@@ -224,14 +315,9 @@ public final class LeaderGuards {
         return all;
     }
 
-    private List<NamedLeaderships.Candidate> candidates() {
-        List<NamedLeaderships.Candidate> found = new ArrayList<>();
-        for (Guard guard : named.values()) {
-            NamedLeaderships.Candidate candidate = guard.candidate;
-            if (candidate != null) {
-                found.add(candidate);
-            }
-        }
-        return found;
+    private List<NamedStanding> standings() {
+        return named.values().stream()
+                .map(guard -> Objects.requireNonNull(guard.standing))
+                .toList();
     }
 }

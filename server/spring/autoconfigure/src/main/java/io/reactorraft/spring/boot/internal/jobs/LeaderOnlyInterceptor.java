@@ -46,7 +46,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
         Guard guard = guards.of(name);
         Runnable end = begin(guard);
-        guards.listener().called(method, end != null);
+        guards.called(method, end != null);
         if (end == null) {
             return nothing(result);
         }
@@ -118,7 +118,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             UnaryOperator<Flux<Object>> untilLoss = guard.leadership().untilLoss();
             boolean runs = untilLoss != null && guard.calls().begin(context);
             if (method != null) {
-                guards.listener().called(method, runs);
+                guards.called(method, runs);
             }
             return untilLoss == null || !runs
                     ? Flux.empty()

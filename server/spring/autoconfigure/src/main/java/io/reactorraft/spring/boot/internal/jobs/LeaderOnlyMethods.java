@@ -6,8 +6,8 @@ import java.lang.reflect.Modifier;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -65,28 +65,14 @@ final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                 : Set.of();
     }
 
-    /** The leaderships with a name that methods of the class need, each with such a method. */
-    Map<String, Method> namesIn(Class<?> type) {
-        Map<String, Method> found = new TreeMap<>();
-        if (areIn(type)) {
-            markedIn(type).forEach(method -> found.putIfAbsent(nameFor(method, type), method));
-            found.remove("");
-        }
-        return found;
-    }
-
-    /** The methods of the class whose annotation asks for something that only a remembered job has. */
-    List<Method> withJobOptionsIn(Class<?> type) {
+    /** The marked methods of the class. */
+    List<MarkedMethod> in(Class<?> type) {
         return !areIn(type)
                 ? List.of()
                 : markedIn(type).stream()
-                        .filter(method -> hasJobOptions(annotationOf(method, type)))
+                        .map(method ->
+                                new MarkedMethod(method, type, Objects.requireNonNull(annotationOf(method, type))))
                         .toList();
-    }
-
-    private static boolean hasJobOptions(@Nullable LeaderOnly marked) {
-        return marked != null
-                && (!marked.jobId().isEmpty() || !marked.maxLateness().isEmpty() || marked.repeats() != 0);
     }
 
     /** The name that the method gives, or else its class. Empty: the leadership of the group. */

@@ -2,7 +2,6 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.RaftLeadership;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +21,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -131,7 +131,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         Class<?> type = AutoProxyUtils.determineTargetClass(all, name);
         if (type != null) {
             requireNames(type);
-            methods.withJobOptionsIn(type).forEach(method -> warnWithoutMemory(all, method));
+            warnOfOptionsWithoutEffect(all, methods.in(type));
         }
         Object made =
                 type != null && methods.areIn(type) && all.containsSingleton(name) ? all.getSingleton(name) : null;
@@ -140,18 +140,37 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         }
     }
 
-    private static void warnWithoutMemory(ConfigurableListableBeanFactory all, Method method) {
-        if (all.getBeanNamesForType(SchedulingTakeover.class, true, false).length == 0) {
-            LOG.warn(
-                    "jobId, maxLateness and repeats have no effect on {}, since the group remembers no jobs. Set"
-                            + " reactor-raft.jobs.memory=true",
-                    method);
+    /** The options of a class are meant for those of its methods that are jobs. */
+    private static void warnOfOptionsWithoutEffect(BeanFactory all, List<MarkedMethod> marked) {
+        boolean hasJobs = marked.stream().anyMatch(MarkedMethod::recurs);
+        for (MarkedMethod each : marked) {
+            String why = each.whyNotRemembered();
+            if (why == null && !all.containsBean(JobSchedulingProcessor.MEMORY)) {
+                why = "the group remembers no jobs. Set reactor-raft.jobs.memory=true";
+            }
+            if (why != null && each.hasJobOptions() && (each.isMarkedItself() || each.recurs() || !hasJobs)) {
+                LOG.warn(
+                        "jobId, maxLateness, repeats, retries and timeout have no effect on {}, since {}",
+                        each.method(),
+                        why);
+            }
         }
     }
 
     /** Not before all beans are there, since the leaderships need some. */
     private void requireNames(Class<?> type) {
-        methods.namesIn(type).forEach(guards()::require);
+        methods.in(type).forEach(marked -> guards().require(marked, isSwitchedOn(marked)));
+    }
+
+    private boolean isSwitchedOn(MarkedMethod marked) {
+        ConfigurableListableBeanFactory all = beans;
+        try {
+            return all != null
+                    && all.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0
+                    && marked.isSwitchedOn(new EmbeddedValueResolver(all));
+        } catch (IllegalArgumentException unresolved) {
+            return false; // Spring refuses such a bean once it is made
+        }
     }
 
     private void requireGuard(Object bean, String name) {

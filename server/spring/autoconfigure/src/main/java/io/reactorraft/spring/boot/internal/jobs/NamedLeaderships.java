@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /**
@@ -16,6 +17,20 @@ public interface NamedLeaderships {
 
         /** Wants the leadership from now on, until {@link #withdraw}. */
         void stand();
+
+        /**
+         * Wants the leadership only while no other instance does, until {@link #stand} or {@link #withdraw}.
+         *
+         * @param afterCalls runs its argument once no call runs under the leadership
+         */
+        default void standIfUnwanted(Function<Mono<Void>, Mono<Void>> afterCalls) {
+            stand();
+        }
+
+        /** Completes once this instance has had the leadership. */
+        default Mono<Void> hasLed() {
+            return decided();
+        }
 
         /** Gives the leadership up, or the wish for it. Another instance can have it at once. */
         void withdraw();

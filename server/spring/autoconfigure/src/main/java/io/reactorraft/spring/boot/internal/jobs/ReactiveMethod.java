@@ -5,8 +5,6 @@ import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.CoroutinesUtils;
 import org.springframework.core.ReactiveAdapter;
@@ -18,13 +16,12 @@ import reactor.core.publisher.Flux;
 
 /**
  * A scheduled method that returns a publisher, or suspends. Spring's own task for such a method shows neither its end nor its context, so
- * this class calls the method, and observes and logs the call as Spring would.
+ * this class calls the method, and observes the call as Spring would.
  */
 record ReactiveMethod(
         ScheduledMethod scheduled,
         ReactiveAdapter adapter,
         @Nullable ObservationRegistry observations) {
-    private static final Logger LOG = LoggerFactory.getLogger(ReactiveMethod.class);
 
     /** The key of Micrometer's accessor, whose class needs a library that applications may lack. */
     private static final String OBSERVATION = "micrometer.observation";
@@ -47,10 +44,7 @@ record ReactiveMethod(
                     observations == null ? ObservationRegistry.NOOP : observations);
             return Flux.<Object>defer(() -> Flux.from(invoke()))
                     .doOnComplete(() -> task.setComplete(true))
-                    .doOnError(failure -> {
-                        observation.error(failure);
-                        LOG.warn("The job '{}' has failed", scheduled.job().id(), failure);
-                    })
+                    .doOnError(observation::error)
                     .doFinally(signal -> observation.stop())
                     .contextWrite(context -> context.put(OBSERVATION, observation));
         });

@@ -1,114 +1,158 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import io.micrometer.observation.ObservationRegistry;
 import io.reactorraft.Leadership;
-import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.jobs.LeaderGuards.Guard;
+import io.reactorraft.spring.boot.internal.runs.Interruptions;
+import io.reactorraft.spring.boot.internal.runs.JobThreads;
 import java.time.Duration;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.util.retry.Retry;
+import reactor.core.publisher.Sinks;
 
-/** Has the coordination run the scheduled {@link io.reactorraft.spring.LeaderOnly} methods, once for each firing. Thread-safe. */
+/**
+ * Has the coordination run the scheduled {@link io.reactorraft.spring.LeaderOnly} methods, once for each firing. Each job has a timer, too,
+ * which runs the job until all members can remember jobs. Thread-safe.
+ */
 public final class RememberedJobs {
-    private static final Logger LOG = LoggerFactory.getLogger(RememberedJobs.class);
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
-
     /** The job joins the candidacy of its guard on another thread. If the guard left before, the leadership would be given up. */
     private static final Duration OVERLAP = Duration.ofSeconds(1);
 
-    private final Coordination coordination;
+    private final RunningJobs jobs;
     private final RaftLeadership leadership;
     private final LeaderGuards guards;
     private final JobMemory memory;
     private final boolean othersMayNotClaim;
-    private final List<JobListener> listeners;
+    private final Interruptions interruptions;
+    private final Map<String, Pool> byQualifier = new ConcurrentHashMap<>();
+
+    /** @param works completes once the scheduler has run a task, which {@code NoOpTaskScheduler} never does */
+    private record Pool(JobThreads threads, Mono<Void> works) {
+        static Pool of(Executor scheduler) {
+            JobThreads threads = new JobThreads(scheduler);
+            Sinks.Empty<Void> works = Sinks.empty();
+            threads.add(works::tryEmitEmpty);
+            return new Pool(threads, works.asMono());
+        }
+    }
 
     /**
+     * Starts no job yet.
+     *
      * @param remembers asks the group whether it remembers jobs, and never gives a stale false
      * @param othersMayNotClaim whether other instances may have the memory switched off, as in the rollout that switches it on
      */
     public RememberedJobs(
-            Coordination coordination,
+            RunningJobs jobs,
             RaftLeadership leadership,
             LeaderGuards guards,
             Mono<Boolean> remembers,
             boolean othersMayNotClaim,
-            List<JobListener> listeners) {
-        this.coordination = coordination;
+            Interruptions interruptions) {
+        this.jobs = jobs;
         this.leadership = leadership;
         this.guards = guards;
         this.memory = new JobMemory(remembers);
         this.othersMayNotClaim = othersMayNotClaim;
-        this.listeners = listeners;
+        this.interruptions = interruptions;
     }
 
-    /** For Spring's timer, on its thread. The group is asked at each firing: once its memory has begun, the firing will be claimed. */
-    void runUnlessRemembered(ScheduledMethod method) {
-        if (guards.of(method.leadership()).leadership().isHeld() && memory.isMissing()) {
-            method.task().run();
-        }
-    }
-
-    /** @param cancelTimer ends Spring's timer of the job */
-    void start(ScheduledMethod method, MethodRuns.Spring spring, Runnable cancelTimer) {
+    /** @param inZone makes the job, for the zone of its scheduler */
+    void start(ScheduledMethod method, Function<ZoneId, Job> inZone, ScheduledTaskRegistrar spring) {
+        TaskScheduler scheduler = Objects.requireNonNull(spring.getScheduler());
+        Executor executor = method.executor(scheduler);
+        Pool pool = byQualifier.computeIfAbsent(method.scheduler(), first -> Pool.of(executor));
+        Job job = inZone.apply(method.clock(scheduler).getZone());
         String name = guards.nameOf(method.leadership());
         Guard guard = name.isEmpty()
                 ? guards.of("")
-                : guards.addJob(method.leadership(), new MovableLeadership(coordination.leadership(name)));
+                : guards.addJob(
+                        method.leadership(),
+                        new MovableLeadership(jobs.coordination().leadership(name)));
+        NamedStanding standing = guard.standing();
+        Mono<Void> canRun = guards.ready().then(pool.works);
         Mono<Void> end =
-                Mono.firstWithSignal(guard.calls().closing(), method.destroyed().asMono());
-        Job job = (name.isEmpty()
-                        ? method.job().ownedWhile(leadsAndTakesCalls(guard))
-                        : method.job().ownedBy(name))
-                .until(end);
-        MethodRuns runs = new MethodRuns(method, guard, spring);
+                Mono.firstWithSignal(guard.calls().closing(), method.handle().cancelled());
+        Mono<Void> mayEnter = mayEnter(standing).takeUntilOther(end).cache();
 
-        listeners.forEach(listener -> listener.started(job));
-        Mono<Boolean> mayEnter = mayEnter(name).takeUntilOther(end).cache();
-        Mono<Void> ended = mayEnter.flatMapMany(yes -> coordination.schedule(job, runs::run))
-                .doOnNext(event -> listeners.forEach(listener -> listener.happened(event)))
-                .retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_PAUSE)
-                        .maxBackoff(LONGEST_PAUSE)
-                        .doBeforeRetry(retry -> LOG.warn(
-                                "This instance cannot schedule the job '{}', and tries again: {}",
-                                job.id(),
-                                retry.failure().toString())))
-                .then()
-                .doOnTerminate(() -> listeners.forEach(listener -> listener.ended(job)))
-                .cache();
-        guards.awaitAtShutdown(ended); // subscribes
+        AtomicInteger timerRuns = new AtomicInteger();
+        Disposable timer = method.timer(scheduler, () -> runUnlessRemembered(method, guard, timerRuns));
+        Mono<Void> remembered = memory.begun(guard.calls().closing());
+        remembered.or(end).doFinally(signal -> timer.dispose()).subscribe();
 
-        Disposable switching = memory.begun(guard.calls().closing())
-                .doOnSuccess(begun -> cancelTimer.run())
-                .then(mayEnter)
-                .delayElement(OVERLAP)
-                .subscribe(later -> guards.leaveToJobs(method.leadership()));
-        end.subscribe(nothing -> {}, impossible -> {}, () -> {
-            switching.dispose();
-            cancelTimer.run();
-            guards.removeJob(method.leadership());
-        });
+        Job owned = standing == null
+                ? job.ownedWhile(leadsAndTakesCalls(guard)).readyWhile(canRun.thenReturn(true))
+                : job.ownedBy(name).readyWhile(canRun.thenMany(standing.fit()));
+        ThreadTurn.Place place = new ThreadTurn.Place(
+                pool.threads, guard.calls(), interruptions, method.method(), () -> timerRuns.get() == 0);
+        JobWork work = work(job.id(), method, guard, spring.getObservationRegistry());
+        guards.awaitAtShutdown(jobs.run(owned, place, () -> work, mayEnter, end));
+        canRun.then(guards.offering(new JobOffer.Item(name, job.id()))).or(end).subscribe();
+        if (standing != null) {
+            Mono.when(remembered, mayEnter, canRun)
+                    .then(Mono.delay(OVERLAP))
+                    .then(standing.leaveToJob())
+                    .or(end)
+                    .subscribe();
+        }
+    }
+
+    /** The group is asked at each firing: once its memory has begun, the firing will be claimed, after the timer's last run. */
+    private void runUnlessRemembered(ScheduledMethod method, Guard guard, AtomicInteger timerRuns) {
+        timerRuns.incrementAndGet();
+        try {
+            if (guard.leadership().isHeld() && memory.isMissing()) {
+                method.task().getRunnable().run();
+            }
+        } finally {
+            timerRuns.decrementAndGet();
+        }
+    }
+
+    /** The coordination cancels a run whose session is lost. A publisher that begins under the group's leadership also ends with that. */
+    private static JobWork work(
+            String id, ScheduledMethod method, Guard guard, @Nullable ObservationRegistry observations) {
+        ReactiveMethod reactive = ReactiveMethod.of(method, observations);
+        if (reactive == null) {
+            return new JobWork.Blocking(method.task().getRunnable());
+        }
+        Flux<?> call = JobWork.logged(id, reactive.call());
+        return new JobWork.Reactive(Mono.defer(() -> {
+            UnaryOperator<Flux<Object>> untilLoss =
+                    guard.standing() == null ? guard.leadership().untilLoss() : null;
+            return untilLoss == null ? call.then() : JobWork.within(untilLoss, call);
+        }));
     }
 
     /**
-     * Emits when this instance may enter the job in the group's memory. An owner without the memory runs firings and claims none. If the
-     * group knew the job meanwhile, the next owner would make those firings up. So only an instance that has led enters the job.
+     * Completes when this instance may enter the job in the group's memory. An owner without the memory runs firings and claims none. If
+     * the group knew the job meanwhile, the next owner would make those firings up. So only an instance that has led enters the job.
      */
-    private Mono<Boolean> mayEnter(String name) {
+    private Mono<Void> mayEnter(@Nullable NamedStanding standing) {
         if (!othersMayNotClaim) {
-            return Mono.just(true);
+            return Mono.empty();
         }
-        Flux<Boolean> leads = Flux.defer(() -> name.isEmpty()
-                ? leadership.changes().map(Leadership::leading)
-                : coordination.leadership(name).whileLeader(grant -> Mono.just(true)));
-        return leads.filter(now -> now).next().retryWhen(Retry.fixedDelay(Long.MAX_VALUE, FIRST_PAUSE));
+        return standing == null
+                ? Flux.defer(leadership::changes)
+                        .filter(Leadership::leading)
+                        .next()
+                        .switchIfEmpty(Mono.never())
+                        .then()
+                : standing.candidate().hasLed();
     }
 
     /** A planned handover waits for the open run, and must not meet the next. */

@@ -1,59 +1,81 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
-import io.reactorraft.coordination.Job;
 import java.lang.reflect.Method;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import org.springframework.scheduling.SchedulingAwareRunnable;
-import reactor.core.publisher.Sinks;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.IntervalTask;
+import org.springframework.scheduling.config.OneTimeTask;
+import org.springframework.scheduling.config.Task;
+import org.springframework.scheduling.config.TriggerTask;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 
 /**
- * One {@code @Scheduled} of a {@link io.reactorraft.spring.LeaderOnly} method that the group remembers.
+ * One {@code @Scheduled} of a {@link io.reactorraft.spring.LeaderOnly} method.
  *
- * @param job still without its owner and its end
  * @param leadership the text in the annotation
  * @param bean the proxy
- * @param task calls the method as Spring would, with Spring's observation
+ * @param task as Spring has read it. Its runnable calls the method with Spring's observation
  * @param scheduler the qualifier of the scheduler, or empty
- * @param oneAtATime keeps the first claimed run behind the last run from before the group remembered jobs
- * @param destroyed completes with the end of the bean
  */
-record ScheduledMethod(
-        Job job,
-        String leadership,
-        Object bean,
-        Method method,
-        Runnable task,
-        String scheduler,
-        Lock oneAtATime,
-        Sinks.Empty<Void> destroyed) {
-
-    static ScheduledMethod of(Job job, String leadership, Object bean, Method method, Runnable task, String scheduler) {
-        return new ScheduledMethod(job, leadership, bean, method, task, scheduler, new ReentrantLock(), Sinks.empty());
+record ScheduledMethod(String leadership, Object bean, Method method, Task task, String scheduler, TaskHandle handle) {
+    /** A task for the scheduler that the annotation names. */
+    Runnable asTask(Runnable work) {
+        return new Qualified(scheduler, work);
     }
 
-    /** A task for the scheduler that the annotation names. Spring's actuator shows it by the name of the method. */
-    Runnable asTask(Runnable work) {
-        return new SchedulingAwareRunnable() {
-            @Override
-            public void run() {
-                oneAtATime.lock();
-                try {
-                    work.run();
-                } finally {
-                    oneAtATime.unlock();
-                }
-            }
-
-            @Override
-            public String getQualifier() {
-                return scheduler;
-            }
-
-            @Override
-            public String toString() {
-                return method.getDeclaringClass().getName() + "." + method.getName();
-            }
+    /** Runs tasks on that scheduler, as soon as it can. */
+    Executor executor(TaskScheduler router) {
+        String qualifier = scheduler;
+        Clock clock = clock(router);
+        return work -> {
+            var unused = router.schedule(new Qualified(qualifier, work), clock.instant());
         };
+    }
+
+    /** Spring's router does not show the clock of the scheduler behind it, but a trigger is given that clock. */
+    Clock clock(TaskScheduler router) {
+        AtomicReference<Clock> found = new AtomicReference<>(router.getClock());
+        var unused = router.schedule(asTask(() -> {}), context -> {
+            found.set(context.getClock());
+            return null;
+        });
+        return Objects.requireNonNull(found.get());
+    }
+
+    /** Runs the work at the times of the task, as Spring would. */
+    Disposable timer(TaskScheduler router, Runnable work) {
+        Future<?> timer;
+        if (task instanceof IntervalTask interval) {
+            Instant first = router.getClock().instant().plus(interval.getInitialDelayDuration());
+            timer = task instanceof FixedDelayTask
+                    ? router.scheduleWithFixedDelay(asTask(work), first, interval.getIntervalDuration())
+                    : router.scheduleAtFixedRate(asTask(work), first, interval.getIntervalDuration());
+        } else if (task instanceof TriggerTask cron) {
+            timer = router.schedule(asTask(work), cron.getTrigger());
+        } else {
+            timer = router.schedule(
+                    asTask(work), router.getClock().instant().plus(((OneTimeTask) task).getInitialDelayDuration()));
+        }
+        return timer == null ? Disposables.disposed() : () -> timer.cancel(false);
+    }
+
+    private record Qualified(String qualifier, Runnable work) implements SchedulingAwareRunnable {
+        @Override
+        public void run() {
+            work.run();
+        }
+
+        @Override
+        public String getQualifier() {
+            return qualifier;
+        }
     }
 }

@@ -6,9 +6,10 @@
  * of a name from {@code LeadershipNames}. {@code LeaderCalls} counts the call. A call runs on its caller's thread, and {@code
  * OwnThreads} cancels publishers.
  *
- * Where the group remembers jobs, {@code SchedulingTakeover} puts {@code JobSchedulingProcessor} in the place of Spring's processor. Its
- * {@code JobRegistrar} makes a {@code ScheduledMethod} of each task, and {@code RememberedJobs} hands that to the coordination. For each
- * claimed firing, {@code MethodRuns} calls the method as a {@code ClaimedRun}, which the interceptor lets pass.
+ * {@code SchedulingTakeover} puts {@code JobSchedulingProcessor} in the place of Spring's processor. Its {@code JobRegistrar} keeps a
+ * {@code ScheduledMethod} for each task. {@code RememberedJobs} and {@code RuntimeJobs} hand their jobs to the coordination, through
+ * {@code RunningJobs}. For each firing, a {@code ThreadTurn} takes a thread, waits for the claim, and calls the method as a {@code
+ * ClaimedRun}, which the interceptor lets pass.
  *
  * The life cycle of the node uses {@code LeaderGuards}. Events and roles use the two leaderships and {@code OwnThreads}.
  */

@@ -1,66 +1,116 @@
 package io.reactorraft.spring.boot.internal.monitoring;
 
-import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Timer;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobEvent;
-import io.reactorraft.coordination.JobEvent.Kind;
+import io.reactorraft.coordination.JobStatus;
+import io.reactorraft.spring.boot.internal.jobs.JobList;
 import io.reactorraft.spring.boot.internal.jobs.JobListener;
-import java.util.List;
-import java.util.Locale;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
-/** Counts what becomes of the firings that this instance owns. Thread-safe. */
+/** Counts what becomes of the firings that this instance owns, and measures how long each of its jobs is overdue, whoever owns it. Thread-safe. */
 public final class JobMeters implements JobListener {
-    /** Prometheus has a label {@code job} of its own. */
-    static final String JOB_TAG = "job.id";
+    /** The tag of all jobs beyond the limit. */
+    static final String OTHERS = "(others)";
 
-    private static final List<Kind> OUTCOMES =
-            List.of(Kind.SUCCEEDED, Kind.FAILED, Kind.BROKEN_OFF, Kind.MERGED, Kind.MISSED, Kind.UNKNOWN, Kind.SKIPPED);
+    static final Duration LOOK = Duration.ofSeconds(10);
+
+    /** The counters of a job that has ended stay for a last scrape. */
+    static final Duration LAST_SCRAPE = Duration.ofMinutes(2);
 
     private final MeterRegistry registry;
+    private final Mono<JobList> list;
+    private final int maxTags;
+    private final Map<String, Watched> jobs = new HashMap<>();
+    private final Map<String, TaggedMeters> byTag = new HashMap<>();
+    private final Disposable.Swap looking = Disposables.swap();
 
-    public JobMeters(MeterRegistry registry) {
+    private record Watched(DueTime due, TaggedMeters meters) {}
+
+    /**
+     * Registers nothing yet.
+     *
+     * @param list is incomplete while the group has no memory
+     * @param maxTags so many jobs have meters of their own
+     */
+    public JobMeters(MeterRegistry registry, Mono<JobList> list, int maxTags) {
         this.registry = registry;
-    }
-
-    /** A counter has to be seen at zero, or its first increase is lost. */
-    @Override
-    public void started(Job job) {
-        OUTCOMES.forEach(outcome -> firings(job.id(), outcome));
+        this.list = list;
+        this.maxTags = maxTags;
     }
 
     @Override
-    public void ended(Job job) {
-        // The counters stay for the last scrape.
-    }
-
-    @Override
-    public void happened(JobEvent event) {
-        if (OUTCOMES.contains(event.kind())) {
-            firings(event.job(), event.kind()).increment((double) event.count());
+    public synchronized void started(Job job) {
+        if (jobs.isEmpty()) {
+            looking.update(Flux.interval(LOOK)
+                    .onBackpressureDrop()
+                    .concatMap(
+                            tick -> list.timeout(LOOK)
+                                    .doOnNext(this::learn)
+                                    .onErrorComplete()
+                                    .doOnTerminate(this::measure),
+                            0)
+                    .subscribe());
         }
-        switch (event.kind()) {
-            case BEGAN -> time("raft.job.lateness", "Time from a firing until its run begins", event);
-            case SUCCEEDED, FAILED -> time("raft.job.runs", "Duration of the runs that completed or threw", event);
-            case WAITED ->
-                time("raft.job.waits", "Time that a new owner waits for the open run of an earlier owner", event);
-            default -> {}
+        Watched before = jobs.get(job.id());
+        jobs.put(job.id(), new Watched(new DueTime(job, now()), before == null ? use(job.id()) : before.meters));
+    }
+
+    private TaggedMeters use(String id) {
+        boolean hasRoom = byTag.size() - (byTag.containsKey(OTHERS) ? 1 : 0) < maxTags;
+        TaggedMeters meters = byTag.computeIfAbsent(
+                hasRoom || byTag.containsKey(id) ? id : OTHERS, tag -> new TaggedMeters(registry, tag));
+        meters.addJob();
+        return meters;
+    }
+
+    @Override
+    public synchronized void ended(Job job) {
+        Watched watched = jobs.remove(job.id());
+        if (watched != null) {
+            watched.meters.removeJob(now());
+        }
+        if (jobs.isEmpty()) {
+            looking.update(null);
         }
     }
 
-    private Counter firings(String job, Kind outcome) {
-        return Counter.builder("raft.job.firings")
-                .description("Firings of a job that this instance dealt with")
-                .tags(JOB_TAG, job, "outcome", outcome.name().toLowerCase(Locale.ROOT))
-                .register(registry);
+    @Override
+    public synchronized void happened(JobEvent event) {
+        Watched watched = jobs.get(event.job());
+        if (watched != null) {
+            watched.meters.record(event);
+        }
     }
 
-    private void time(String name, String description, JobEvent event) {
-        Timer.builder(name)
-                .description(description)
-                .tag(JOB_TAG, event.job())
-                .register(registry)
-                .record(event.duration());
+    private synchronized void learn(JobList listed) {
+        Instant now = now();
+        jobs.forEach((id, watched) -> {
+            JobStatus status = listed.byId().get(id);
+            if (status == null) {
+                watched.due.unlisted(!listed.isComplete(), now);
+            } else {
+                watched.due.listed(status, now);
+            }
+        });
+    }
+
+    private synchronized void measure() {
+        Instant now = now();
+        Map<TaggedMeters, Double> longest = new HashMap<>();
+        jobs.values().forEach(job -> longest.merge(job.meters, job.due.overdueSeconds(now), Math::max));
+        longest.forEach(TaggedMeters::overdue);
+        byTag.values().removeIf(meters -> meters.removeIfUnusedSince(now.minus(LAST_SCRAPE)));
+    }
+
+    private Instant now() {
+        return Instant.ofEpochMilli(registry.config().clock().wallTime());
     }
 }

@@ -43,11 +43,15 @@ public final class JobsEndpoint {
         this.hasMemory = hasMemory;
     }
 
-    /** {@code GET /actuator/raftjobs}. */
+    /** {@code GET /actuator/raftjobs}. With {@code ?after=ID}, the list of jobs begins behind that id. */
     @ReadOperation
-    public WebEndpointResponse<Map<String, Object>> list() {
+    public WebEndpointResponse<Map<String, Object>> list(@org.springframework.lang.Nullable @Nullable String after) {
         CoordinationAdmin group = admin.get();
-        return answer(Mono.zip(group.jobs(), group.locks(), group.leaderships(), group.sessions())
+        return answer(Mono.zip(
+                        after == null ? group.jobs() : group.jobsAfter(after),
+                        group.locks(),
+                        group.leaderships(),
+                        group.sessions())
                 .map(lists -> {
                     Map<String, Object> document = new LinkedHashMap<>();
                     document.put("memory", hasMemory);

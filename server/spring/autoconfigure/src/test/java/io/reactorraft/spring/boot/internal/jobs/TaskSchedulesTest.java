@@ -6,6 +6,7 @@ import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.Schedule;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.scheduling.config.CronTask;
@@ -15,7 +16,8 @@ class TaskSchedulesTest {
     private static final String BERLIN = "Europe/Berlin";
 
     private static Schedule cron(String expression) {
-        return TaskSchedules.of(new CronTask(() -> {}, new CronTrigger(expression, ZoneId.of(BERLIN))), BERLIN);
+        return TaskSchedules.of(
+                new CronTask(() -> {}, new CronTrigger(expression, ZoneId.of(BERLIN))), BERLIN, ZoneOffset.UTC);
     }
 
     private static Stream<String> firings(String expression, String after) {

@@ -1,0 +1,46 @@
+package io.reactorraft.coordination;
+
+import io.reactorraft.coordination.proto.Kind;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+
+/**
+ * The lock that the runs of one job hold. Work that cannot be cancelled may outlast its session. Such work takes the lock again, so that
+ * further firings wait for it and an operator can free it.
+ */
+record RunLock(String job, Owner owner, Workers workers) {
+    private static final Logger LOG = LoggerFactory.getLogger(RunLock.class);
+
+    /** Work that can be cancelled has ended by then. */
+    private static final Duration CANCEL_TIME = Duration.ofSeconds(1);
+
+    Claim ask() {
+        return owner.claim(new Claim(Kind.LOCK, JobMemory.lockOf(job), Patience.UNLIMITED, null));
+    }
+
+    /** Completes once the work has ended, or an operator has freed its lock and the session's time is over. */
+    Mono<Void> over(Work<?> work) {
+        return Mono.firstWithSignal(
+                work.ended(), Mono.defer(() -> lost(work.claim())).flatMap(this::freed));
+    }
+
+    private static Mono<Claim> lost(Claim claim) {
+        return claim.lost().thenReturn(claim);
+    }
+
+    private Mono<Void> freed(Claim lost) {
+        Optional<Duration> grace = owner.graceIfFreed(lost);
+        if (grace.isPresent()) {
+            return Mono.delay(grace.get(), workers.owner())
+                    .doOnNext(
+                            over -> LOG.warn("The job '{}' goes on beside a run that was freed and has not ended", job))
+                    .then();
+        }
+        return Mono.delay(CANCEL_TIME, workers.owner())
+                .then(Mono.using(this::ask, RunLock::lost, owner::release))
+                .flatMap(this::freed);
+    }
+}

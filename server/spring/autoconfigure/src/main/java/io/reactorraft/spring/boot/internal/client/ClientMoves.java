@@ -1,0 +1,52 @@
+package io.reactorraft.spring.boot.internal.client;
+
+import io.reactorraft.Codec;
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.spring.boot.internal.form.Instance;
+import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
+import io.reactorraft.spring.boot.internal.placement.LeaderMoves;
+import java.time.Duration;
+import reactor.core.publisher.Mono;
+
+/** The servers give a leadership to whoever waits for it. So the leader names its heir in a shared map, and all others leave the queue. */
+public record ClientMoves(Coordination coordination, ApplicationLeadership leadership, Instance self)
+        implements LeaderMoves {
+    private static final String KEY = "heir";
+
+    /** For the others to leave the queue. If one is too slow and gets the leadership, it hands over in its turn. */
+    private static final Duration NOTICE = Duration.ofMillis(500);
+
+    private static final Duration ABSENCE = Duration.ofSeconds(2);
+
+    @Override
+    public boolean canLead(String instance) {
+        return true;
+    }
+
+    @Override
+    public Mono<Void> handTo(String instance) {
+        return map().put(KEY, instance)
+                .delayElement(NOTICE)
+                .doOnNext(revision -> leadership.standBack())
+                .thenMany(leadership.changes())
+                .takeUntil(now -> !now.leading())
+                .take(ABSENCE)
+                .then();
+    }
+
+    @Override
+    public Mono<Void> assist() {
+        return map().watch()
+                .skip(1)
+                .mapNotNull(all -> all.get(KEY))
+                .distinctUntilChanged()
+                .filter(heir -> !heir.value().equals(self.id()))
+                .concatMap(heir -> OwnThreads.after(Mono.just(heir)).doOnSuccess(now -> leadership.stepAside(ABSENCE)))
+                .then();
+    }
+
+    private SharedMap<String> map() {
+        return coordination.map(ApplicationLeadership.NAME, Codec.utf8());
+    }
+}

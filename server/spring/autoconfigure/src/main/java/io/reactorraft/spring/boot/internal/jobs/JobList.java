@@ -1,0 +1,32 @@
+package io.reactorraft.spring.boot.internal.jobs;
+
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.CoordinationAdmin;
+import io.reactorraft.coordination.CoordinationAdmin.Listing;
+import io.reactorraft.coordination.JobStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import reactor.core.publisher.Mono;
+
+/**
+ * The jobs that a group remembers, by id.
+ *
+ * @param isComplete false: servers of release 0.4 have listed only the first jobs
+ */
+public record JobList(Map<String, JobStatus> byId, boolean isComplete) {
+    public static Mono<JobList> of(CoordinationAdmin admin) {
+        return admin.jobs().flatMap(first -> rest(admin, first, new HashMap<>()));
+    }
+
+    private static Mono<JobList> rest(CoordinationAdmin admin, Listing<JobStatus> page, Map<String, JobStatus> found) {
+        List<JobStatus> items = page.items();
+        items.forEach(job -> found.put(job.id(), job));
+        if (items.isEmpty() || found.size() >= page.total()) {
+            return Mono.just(new JobList(found, true));
+        }
+        return admin.jobsAfter(items.get(items.size() - 1).id())
+                .flatMap(next -> rest(admin, next, found))
+                .onErrorReturn(RaftException.Rejected.class, new JobList(found, false));
+    }
+}

@@ -1,0 +1,55 @@
+package io.reactorraft.spring.boot.internal.jobs;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.scheduling.TaskScheduler;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** A one-time task, such as {@code @Scheduled(initialDelay = 5000)}. After its delay it waits until its instance is ready and leads. */
+record OneTimeRun(ScheduledMethod method, LeaderGuards guards, TaskScheduler scheduler) {
+    private static final Logger LOG = LoggerFactory.getLogger(OneTimeRun.class);
+    private static final Duration LOOK = Duration.ofMillis(250);
+
+    void start() {
+        Disposable timer = method.timer(scheduler, this::becomeDue);
+        end().doFinally(signal -> timer.dispose()).subscribe();
+    }
+
+    private void becomeDue() {
+        if (!guard().leadership().isHeld()) {
+            LOG.info("The one-time task {} runs once this instance leads", method.method());
+        }
+        awaitLeadership(Duration.ZERO);
+    }
+
+    private void awaitLeadership(Duration pause) {
+        Executor executor = method.executor(scheduler);
+        guards.ready()
+                .thenMany(Flux.interval(pause, LOOK))
+                .filter(look -> guard().leadership().isHeld())
+                .next()
+                .takeUntilOther(end())
+                .subscribe(
+                        leads -> executor.execute(this::call),
+                        refused -> LOG.warn("The one-time task {} does not run", method.method(), refused));
+    }
+
+    private void call() {
+        if (!method.handle().isCancelled()
+                && guards.skips(method.method(), method.task().getRunnable())) {
+            awaitLeadership(LOOK);
+        }
+    }
+
+    private LeaderGuards.Guard guard() {
+        return guards.of(method.leadership());
+    }
+
+    private Mono<Void> end() {
+        return Mono.firstWithSignal(method.handle().cancelled(), guard().calls().closing());
+    }
+}

@@ -1,0 +1,86 @@
+package io.reactorraft.spring.boot.internal.jobs;
+
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.Job;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.retry.Retry;
+
+/** The jobs that this instance has handed to the coordination. A job begins once its predecessor of the same id has ended. Thread-safe. */
+public final class RunningJobs {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningJobs.class);
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
+    private final @Nullable Coordination coordination;
+    private final List<JobListener> listeners;
+    private final Map<String, Running> latest = new HashMap<>();
+
+    private record Running(AtomicBoolean isEnding, Sinks.Empty<Void> ended) {}
+
+    /** Without a coordination, every job is refused. */
+    public RunningJobs(@Nullable Coordination coordination, List<JobListener> listeners) {
+        this.coordination = coordination;
+        this.listeners = listeners;
+    }
+
+    Coordination coordination() {
+        if (coordination == null) {
+            throw new IllegalStateException(
+                    "a group with fixed members runs such jobs only with reactor-raft.jobs.memory=true");
+        }
+        return coordination;
+    }
+
+    /**
+     * Runs the job from the completion of {@code begin} until that of {@code end}.
+     *
+     * @return completes once the outcome of the last run is recorded; never fails
+     * @throws IllegalArgumentException if a job with this id goes on
+     */
+    synchronized Mono<Void> run(
+            Job job, ThreadTurn.Place place, Supplier<JobWork> work, Mono<Void> begin, Mono<Void> end) {
+        Coordination group = coordination();
+        Running before = latest.get(job.id());
+        if (before != null && !before.isEnding.get()) {
+            throw new IllegalArgumentException(
+                    "a @Scheduled method and a job of RaftJobs have the same id '" + job.id() + "'");
+        }
+        Running running = new Running(new AtomicBoolean(), Sinks.empty());
+        latest.put(job.id(), running);
+        listeners.forEach(listener -> listener.started(job));
+        end.doOnSuccess(now -> running.isEnding.set(true)).subscribe();
+        Job complete = job.inTurns(() -> new ThreadTurn(place)).until(end);
+        (before == null ? Mono.empty() : before.ended.asMono().publishOn(Schedulers.parallel()))
+                .then(begin.thenReturn(true).takeUntilOther(end))
+                .filter(yes -> !running.isEnding.get())
+                .flatMapMany(yes -> group.schedule(complete, firing -> ThreadTurn.run(firing, work.get())))
+                .doOnNext(event -> listeners.forEach(listener -> listener.happened(event)))
+                .retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_PAUSE)
+                        .maxBackoff(LONGEST_PAUSE)
+                        .doBeforeRetry(retry -> LOG.warn(
+                                "This instance cannot schedule the job '{}', and tries again: {}",
+                                job.id(),
+                                retry.failure().toString())))
+                .doOnTerminate(() -> forget(job, running))
+                .doFinally(signal -> running.ended.tryEmitEmpty())
+                .subscribe();
+        return running.ended.asMono();
+    }
+
+    private synchronized void forget(Job job, Running running) {
+        if (latest.remove(job.id(), running)) {
+            listeners.forEach(listener -> listener.ended(job));
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.reactorraft.spring.boot.internal.jobs;
+
+import io.reactorraft.coordination.Firing;
+import io.reactorraft.coordination.Job;
+import io.reactorraft.spring.boot.RaftJobs;
+import io.reactorraft.spring.boot.internal.runs.Interruptions;
+import io.reactorraft.spring.boot.internal.runs.JobThreads;
+import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/** Gives each job a leadership of its own, and a thread of a pool that only these jobs use. Thread-safe. */
+public final class RuntimeJobs implements RaftJobs, DisposableBean {
+    /** As many as a group remembers. */
+    static final int MAX_JOBS = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RuntimeJobs.class);
+    private static final long IDLE_SECONDS = 90;
+
+    private final RunningJobs running;
+    private final @Nullable LeaderGuards guards;
+    private final Mono<Boolean> ready;
+    private final ThreadTurn.Place place;
+    private final Map<String, Made> byId = new HashMap<>();
+    private final Map<String, Disposable> forgetting = new ConcurrentHashMap<>();
+
+    private record Made(Job job, AtomicReference<JobWork> work, Sinks.Empty<Void> end, Mono<Void> ended) {}
+
+    /**
+     * Starts no thread yet.
+     *
+     * @param guards null: Raft is switched off
+     */
+    public RuntimeJobs(
+            RunningJobs running,
+            @Nullable LeaderGuards guards,
+            Mono<Void> ready,
+            int threads,
+            BooleanSupplier shutsDown) {
+        this.running = running;
+        this.guards = guards;
+        this.ready = ready.thenReturn(true);
+        CustomizableThreadFactory factory = new CustomizableThreadFactory("raft-job-");
+        factory.setDaemon(true);
+        // The queue has one task for each job at most.
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
+        pool.allowCoreThreadTimeOut(true);
+        LeaderCalls calls = guards == null ? new LeaderCalls() : guards.ofRuntimeJobs();
+        OwnThreads.after(calls.overdue())
+                .doFinally(signal -> pool.shutdownNow())
+                .subscribe();
+        this.place = new ThreadTurn.Place(
+                new JobThreads(task -> {
+                    var unused = pool.submit(task);
+                }),
+                calls,
+                new Interruptions(shutsDown, pool::isShutdown),
+                null,
+                () -> true);
+    }
+
+    @Override
+    public void schedule(Job job, Runnable work) {
+        Objects.requireNonNull(work, "work");
+        put(job, new JobWork.Blocking(() -> {
+            try {
+                work.run();
+            } catch (Throwable failure) {
+                JobWork.log(job.id(), failure);
+                throw failure;
+            }
+        }));
+    }
+
+    @Override
+    public void schedule(Job job, Publisher<?> work) {
+        put(job, new JobWork.Reactive(JobWork.logged(job.id(), work)));
+    }
+
+    private synchronized void put(Job job, JobWork work) {
+        Made before = byId.get(job.id());
+        if (before != null && before.job.equals(job)) {
+            before.work.set(work);
+            return;
+        }
+        if (before == null && byId.size() >= MAX_JOBS) {
+            throw new IllegalStateException(
+                    "this instance has " + MAX_JOBS + " jobs, and a group remembers no more: remove some");
+        }
+        if (before != null) {
+            before.end.tryEmitEmpty();
+        }
+        forgetting.getOrDefault(job.id(), Disposables.disposed()).dispose();
+        AtomicReference<JobWork> latest = new AtomicReference<>(work);
+        Sinks.Empty<Void> end = Sinks.empty();
+        Mono<Void> ended = running.run(
+                job.readyWhile(ready),
+                place,
+                () -> Objects.requireNonNull(latest.get()),
+                Mono.empty(),
+                end.asMono().or(place.calls().closing()));
+        byId.put(job.id(), new Made(job, latest, end, ended));
+        if (guards != null) {
+            guards.awaitAtShutdown(ended);
+        }
+    }
+
+    @Override
+    public synchronized boolean remove(String id) {
+        Made made = byId.remove(id);
+        if (made == null) {
+            return false;
+        }
+        made.end.tryEmitEmpty();
+        Disposable.Swap request = Disposables.swap();
+        forgetting.put(id, request);
+        request.update(made.ended
+                .then(Mono.defer(() -> running.coordination().admin().forget(id)))
+                .doFinally(signal -> forgetting.remove(id, request))
+                .subscribe(
+                        isForgotten -> {},
+                        failed -> LOG.info(
+                                "The group keeps the removed job '{}' for 7 days: {}", id, failed.getMessage())));
+        return true;
+    }
+
+    @Override
+    public synchronized Set<String> ids() {
+        return Set.copyOf(byId.keySet());
+    }
+
+    @Override
+    public Mono<Void> fire(Firing firing) {
+        return ThreadFiring.within(firing, Mono.defer(() -> workOf(firing.job())))
+                .then();
+    }
+
+    private synchronized Mono<Void> workOf(String id) {
+        Made made = byId.get(id);
+        JobWork work = made == null ? null : made.work.get();
+        if (work instanceof JobWork.Blocking blocking) {
+            return Mono.fromRunnable(blocking.task());
+        }
+        return work instanceof JobWork.Reactive reactive
+                ? Flux.from(reactive.publisher()).then()
+                : Mono.error(new IllegalArgumentException(
+                        "RaftJobs has no job '" + id + "'. Fire a @Scheduled method with CurrentFiring.runWith"));
+    }
+
+    @Override
+    public void destroy() {
+        place.calls().close();
+        place.calls().cancelPublishers();
+    }
+}

@@ -1,0 +1,65 @@
+package io.reactorraft.spring.boot.internal.placement;
+
+import io.reactorraft.Codec;
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.Entry;
+import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.spring.boot.internal.form.Instance;
+import io.reactorraft.spring.boot.internal.jobs.JobOffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The shared map in which each instance says which scheduled methods it can run. An instance without any has no entry. */
+record OfferBoard(Coordination coordination, Instance instance) {
+    private static final String MAP = "reactor-raft.jobs";
+
+    /** The entries, and the instances that run. */
+    record View(Map<String, JobOffer> entries, Set<String> running) {}
+
+    Flux<View> views() {
+        return Flux.defer(
+                () -> Flux.combineLatest(map().watch().map(OfferBoard::decode), coordination.instances(), View::new));
+    }
+
+    private static Map<String, JobOffer> decode(Map<String, Entry<String>> all) {
+        return all.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        each -> JobOffer.decode(each.getValue().value())));
+    }
+
+    Offers offers(View view, JobOffer own) {
+        Map<String, JobOffer> others = new HashMap<>(view.entries);
+        others.keySet().retainAll(view.running);
+        others.remove(instance.id());
+        return new Offers(own, others);
+    }
+
+    /** Writes only what differs. The entry may be lost with a group, or be that of an earlier process with this id. */
+    Mono<Void> post(View view, JobOffer own) {
+        String id = instance.id();
+        if (!view.running.contains(id)
+                || view.entries.getOrDefault(id, JobOffer.NONE).equals(own)) {
+            return Mono.empty();
+        }
+        return own.equals(JobOffer.NONE)
+                ? map().remove(id)
+                : map().put(id, own.encode()).then();
+    }
+
+    /** Removes the entries of instances that are gone. */
+    Mono<Void> sweep(View view) {
+        return Flux.fromIterable(view.entries.keySet())
+                .filter(id -> !view.running.contains(id))
+                .concatMap(map()::remove)
+                .then();
+    }
+
+    private SharedMap<String> map() {
+        return coordination.map(MAP, Codec.utf8());
+    }
+}
