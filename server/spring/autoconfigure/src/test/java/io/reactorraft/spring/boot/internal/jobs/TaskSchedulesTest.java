@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.Schedule;
+import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.support.CronTrigger;
+import org.springframework.scheduling.support.SimpleTriggerContext;
 
 class TaskSchedulesTest {
     private static final String BERLIN = "Europe/Berlin";
@@ -50,5 +52,13 @@ class TaskSchedulesTest {
         Schedule one = cron(list + "2 * * * * *");
         assertThat(Job.of("long", one).schedule().description())
                 .isNotEqualTo(cron(list + "3 * * * * *").description());
+    }
+
+    @Test
+    void aTriggerWithoutAZoneTakesThatOfTheScheduler() {
+        CronTrigger trigger = new CronTrigger("0 0 3 * * *");
+        ZoneId tokyo = ZoneId.of("Asia/Tokyo");
+        assertThat(TaskSchedules.of(new CronTask(() -> {}, trigger), "", tokyo).next(Instant.EPOCH))
+                .isEqualTo(trigger.nextExecution(new SimpleTriggerContext(Clock.fixed(Instant.EPOCH, tokyo))));
     }
 }

@@ -1,0 +1,110 @@
+package io.reactorraft.spring.boot.jobs;
+
+import static io.reactorraft.spring.boot.jobs.Pods.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.reactorraft.coordination.Firing;
+import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.boot.CurrentFiring;
+import io.reactorraft.spring.boot.RaftJobs;
+import io.reactorraft.spring.boot.jobs.Pods.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Mono;
+
+/** Jobs that are made at run time. */
+class RaftJobsTest {
+    private static final Duration OFTEN = Duration.ofMillis(100);
+
+    @RegisterExtension
+    final Pods pods = new Pods();
+
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+
+    @Test
+    void eachFiringRunsOnOneOfTheInstancesThatHaveTheJobAndTheGroupForgetsTheJobWithTheLast() {
+        Pod first = pods.start("scheduling=false");
+        Pod second = pods.start("scheduling=false");
+        List<Instant> times = new CopyOnWriteArrayList<>();
+        first.bean(RaftJobs.class)
+                .schedule(
+                        "tenant/ä",
+                        OFTEN,
+                        () -> times.add(CurrentFiring.get().orElseThrow().scheduledTime()));
+        await("runs", () -> times.size() > 1);
+        second.bean(RaftJobs.class)
+                .schedule(
+                        "tenant/ä", OFTEN, CurrentFiring.mono().doOnNext(firing -> times.add(firing.scheduledTime())));
+
+        assertThat(first.bean(RaftJobs.class).remove("tenant/ä")).isTrue();
+        await(
+                "runs on the second",
+                () -> second.bean(MeterRegistry.class)
+                                .get("raft.job.firings")
+                                .tag("outcome", "succeeded")
+                                .counter()
+                                .count()
+                        > 2);
+        second.bean(RaftJobs.class).remove("tenant/ä");
+
+        await("the group has forgotten the job", () -> first.jobs().isEmpty());
+        assertThat(times).isSorted().doesNotHaveDuplicates();
+        assertThat(second.bean(RaftJobs.class).remove("tenant/ä")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Pods.ALONE, "reactor-raft.enabled=false"})
+    void aChangeWaitsForTheOpenRunWhichHoldsNoOtherJobUp(String form) {
+        Pod pod = pods.start(form);
+        RaftJobs jobs = pod.bean(RaftJobs.class);
+        Semaphore hang = new Semaphore(0);
+        jobs.schedule("a", Duration.ofDays(1), () -> {
+            calls.add("old");
+            hang.acquireUninterruptibly();
+        });
+        await("the run", () -> !calls.isEmpty());
+        jobs.schedule("a", OFTEN, () -> calls.add("new schedule"));
+        jobs.schedule("b", " * * * * * * ", Mono.empty());
+        pod.job("b", job -> job.lastRun() != null);
+        assertThat(calls).containsExactly("old");
+
+        hang.release();
+        await("the new schedule", () -> calls.contains("new schedule"));
+        jobs.schedule("a", OFTEN, () -> calls.add("new work"));
+        await("the new work", () -> calls.contains("new work"));
+        assertThat(jobs.ids()).containsOnly("a", "b");
+        assertThat(pod.job("a", job -> true).counts().brokenOff()).isZero();
+    }
+
+    static class Declared {
+        @LeaderOnly(jobId = "taken")
+        @Scheduled(cron = "@yearly")
+        void run() {}
+    }
+
+    @Test
+    void aTestFiresAJobAndMistakesAreNamed() {
+        RaftJobs jobs = pods.start(Pods.ALONE, new Declared()).bean(RaftJobs.class);
+        jobs.schedule(
+                "a",
+                "@yearly",
+                () -> calls.add(
+                        CurrentFiring.get().orElseThrow().scheduledTime().toString()));
+        jobs.fire(Firing.of("a", Instant.EPOCH)).block();
+        assertThat(calls).containsExactly("1970-01-01T00:00:00Z");
+        assertThatThrownBy(jobs.fire(Firing.of("b", Instant.EPOCH))::block).hasMessageContaining("no job 'b'");
+        assertThatThrownBy(() -> jobs.schedule("a", "0 3 * * *", () -> {})).hasMessageContaining("6 fields");
+        assertThatThrownBy(() -> jobs.schedule("taken", OFTEN, () -> {})).hasMessageContaining("the same id 'taken'");
+        assertThat(jobs.ids()).containsOnly("a");
+    }
+}
