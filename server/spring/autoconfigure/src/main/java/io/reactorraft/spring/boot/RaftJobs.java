@@ -55,7 +55,8 @@ public interface RaftJobs {
     }
 
     /**
-     * Ends the job on this instance, after an open run. The group forgets the job with its last instance.
+     * Ends the job on this instance, after an open run. The group forgets the job with its last instance, or 7 days later if
+     * the job has no leadership of its own.
      *
      * @return false if this instance has no such job
      */

@@ -64,8 +64,7 @@ public class RaftJobsAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Coordination.class)
     @ConditionalOnBean({Instance.class, Coordination.class})
-    @Conditional(OnJobMemory.class)
-    static class MemoryConfiguration {
+    static class PlacementConfiguration {
 
         /** An instance without jobs needs it, too: it may lead instances that have some. */
         @Bean
@@ -73,8 +72,9 @@ public class RaftJobsAutoConfiguration {
         PlacementLifecycle raftJobPlacement(
                 ListableBeanFactory beans, Instance instance, LeaderOnlyProcessor leaderOnly) {
             return new PlacementLifecycle(() -> moves(beans, instance)
-                    .map(moves ->
-                            new JobPlacement(beans.getBean(Coordination.class), instance, leaderOnly.guards(), moves)));
+                    .flatMap(moves -> Optional.ofNullable(
+                                    beans.getBeanProvider(Coordination.class).getIfUnique())
+                            .map(group -> new JobPlacement(group, instance, leaderOnly.guards(), moves))));
         }
 
         private static Optional<LeaderMoves> moves(ListableBeanFactory beans, Instance instance) {
@@ -92,13 +92,13 @@ public class RaftJobsAutoConfiguration {
                     ? Optional.of(LeaderMoves.of(node))
                     : Optional.empty();
         }
+    }
 
-        /** Spring interrupts the threads of a scheduler when it destroys the scheduler, which is after the last phase. */
-        private static Interruptions interruptions(ListableBeanFactory beans) {
-            boolean waits = beans.getBeanProvider(TaskScheduler.class).stream().anyMatch(Interruptions::waitsForTasks);
-            Runner runner = beans.getBean(Runner.class);
-            return new Interruptions(beans.getBean(Shutdown.class)::hasBegun, () -> !waits && runner.isPastItsPhase());
-        }
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(Coordination.class)
+    @ConditionalOnBean({Instance.class, Coordination.class})
+    @Conditional(OnJobMemory.class)
+    static class MemoryConfiguration {
 
         /** Lazy, because only an application with {@code @EnableScheduling} and such a method needs it. */
         @Bean(JobSchedulingProcessor.MEMORY)
@@ -120,7 +120,10 @@ public class RaftJobsAutoConfiguration {
                             ? remembers
                             : lacksThePart(member).flatMap(lacks -> lacks ? Mono.just(false) : remembers),
                     instance.form() == Form.FIXED,
-                    interruptions(beans));
+                    Interruptions.of(
+                            beans.getBeanProvider(TaskScheduler.class).stream(),
+                            beans.getBean(Shutdown.class)::hasBegun,
+                            beans.getBean(Runner.class)::isPastItsPhase));
         }
 
         /** While members lack the part, the coordination can answer nothing. The read keeps a replica that is behind from saying so. */

@@ -3,19 +3,30 @@ package io.reactorraft.spring.boot.jobs;
 import static io.reactorraft.spring.boot.jobs.Pods.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.Codec;
+import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.JobStatus;
+import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.CurrentFiring;
+import io.reactorraft.spring.boot.Soon;
+import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.jobs.Pods.Pod;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Mono;
 
 /** Instances of one group that differ in what they can run. */
 class JobPlacementTest {
@@ -171,5 +182,46 @@ class JobPlacementTest {
         old.context().close();
         await("the second run", () -> calls.size() > 1);
         assertThat(calls).containsExactly("old", "new");
+    }
+
+    class Forgotten {
+        @LeaderOnly(remember = false)
+        @Scheduled(fixedDelay = 100)
+        void run() {
+            calls.add("forgotten");
+        }
+    }
+
+    @Test
+    void aJobWithoutTheMemoryGetsTheLeadershipTooAndAStopWithdrawsTheOffer() {
+        Pod web = pods.start();
+        Pod worker = pods.start(new Forgotten());
+        await("a run", () -> !calls.isEmpty());
+        SharedMap<String> offers = web.bean(Coordination.class).map("reactor-raft.jobs", Codec.utf8());
+        assertThat(offers.watch().blockFirst()).hasSize(1);
+        worker.bean(LeaderOnlyProcessor.class).guards().close().block();
+        await("no offer", () -> Map.of().equals(offers.watch().blockFirst()));
+    }
+
+    static class Seed {
+        @LeaderOnly
+        void fill() {}
+    }
+
+    @Test
+    void aLeaderWhoseRunnersMayCallItKeepsTheLeadershipUntilItIsReady() {
+        AtomicReference<CompletableFuture<Void>> handover = new AtomicReference<>();
+        pods.start(Pods.ALONE, new Seed(), new ApplicationListener<ApplicationReadyEvent>() {
+            @Override
+            public void onApplicationEvent(ApplicationReadyEvent event) {
+                handover.set(event.getApplicationContext()
+                        .getBean(LeaderOnlyProcessor.class)
+                        .guards()
+                        .betweenGroupCalls(Mono.empty())
+                        .toFuture());
+                assertThat(handover.get()).isNotDone();
+            }
+        });
+        assertThat(handover.get()).succeedsWithin(Soon.LIMIT);
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.jobs;
 
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -71,7 +72,7 @@ final class Pods implements AfterEachCallback {
         RaftJobsActuatorAutoConfiguration.class,
         RaftDisabledAutoConfiguration.class,
         PropertyPlaceholderAutoConfiguration.class,
-        TaskSchedulingAutoConfiguration.class
+        LifecycleAutoConfiguration.class, TaskSchedulingAutoConfiguration.class
     })
     static class Application {
         @ConditionalOnProperty(name = "scheduling", matchIfMissing = true)
@@ -140,7 +141,10 @@ final class Pods implements AfterEachCallback {
     }
 
     private static <B> void register(GenericApplicationContext context, Class<B> type, Object bean) {
-        context.registerBean(StringUtils.uncapitalize(type.getSimpleName()), type, () -> type.cast(bean));
+        context.registerBean(
+                StringUtils.uncapitalize(type.isAnonymousClass() ? type.getName() : type.getSimpleName()),
+                type,
+                () -> type.cast(bean));
     }
 
     List<String> warnings() {

@@ -7,6 +7,7 @@ import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
 import io.reactorraft.spring.boot.internal.placement.LeaderMoves;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 
 /** The servers give a leadership to whoever waits for it. So the leader names its heir in a shared map, and all others leave the queue. */
@@ -30,8 +31,10 @@ public record ClientMoves(Coordination coordination, ApplicationLeadership leade
                 .delayElement(NOTICE)
                 .doOnNext(revision -> leadership.standBack())
                 .thenMany(leadership.changes())
-                .takeUntil(now -> !now.leading())
                 .take(ABSENCE)
+                .filter(now -> instance.equals(now.leaderId()))
+                .next()
+                .switchIfEmpty(Mono.error(() -> new TimeoutException("the servers did not grant it within " + ABSENCE)))
                 .then();
     }
 

@@ -28,8 +28,13 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         Taken take(Task task);
     }
 
-    /** @param id no two tasks may share it */
-    record Taken(Object id, ScheduledMethod method, Consumer<ScheduledTaskRegistrar> start) {}
+    /**
+     * A task of a marked method.
+     *
+     * @param id no two tasks may share it
+     * @param keepsItsTimer whether Spring still runs the task
+     */
+    record Taken(Object id, ScheduledMethod method, boolean keepsItsTimer, Consumer<ScheduledTaskRegistrar> start) {}
 
     void read(Reading annotation, Runnable spring) {
         Reading outer = READING.get();
@@ -81,7 +86,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         if (startsNow) {
             taken.start.accept(this);
         }
-        return taken.method.handle().registrar();
+        return taken.keepsItsTimer ? null : taken.method.handle().registrar();
     }
 
     private synchronized boolean add(Taken taken) {

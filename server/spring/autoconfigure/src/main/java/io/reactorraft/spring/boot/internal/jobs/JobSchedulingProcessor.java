@@ -14,6 +14,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.config.OneTimeTask;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringValueResolver;
 
 /**
@@ -90,21 +91,17 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
     }
 
     /** Beans are asked for when the task starts, since processors are made before other beans. */
-    private JobRegistrar.@Nullable Taken take(
-            ScheduledMethod method, MarkedMethod marked, Scheduled scheduled, String beanName) {
+    private JobRegistrar.Taken take(ScheduledMethod method, MarkedMethod marked, Scheduled scheduled, String beanName) {
         BeanFactory all = Objects.requireNonNull(beans);
         if (method.task() instanceof OneTimeTask) {
             return new JobRegistrar.Taken(
                     method.handle(),
                     method,
-                    spring -> new OneTimeRun(
-                                    method,
-                                    all.getBean(LeaderOnlyProcessor.class).guards(),
-                                    Objects.requireNonNull(spring.getScheduler()))
-                            .start());
+                    false,
+                    spring -> new OneTimeRun(method, guards(), Objects.requireNonNull(spring.getScheduler())).start());
         }
         if (!isRemembered(marked, beanName)) {
-            return null;
+            return new JobRegistrar.Taken(method.handle(), method, true, spring -> offer(method, marked));
         }
         JobOptions options = new JobOptions(marked.annotation(), marked.method(), resolver);
         Function<ZoneId, Job> job = zone -> options.job(
@@ -112,7 +109,24 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
         return new JobRegistrar.Taken(
                 job.apply(ZoneId.systemDefault()).id(),
                 method,
+                false,
                 spring -> all.getBean(RememberedJobs.class).start(method, job, spring));
+    }
+
+    private void offer(ScheduledMethod method, MarkedMethod marked) {
+        LeaderGuards guards = guards();
+        JobOffer.Item job = new JobOffer.Item(
+                guards.nameOf(method.leadership()),
+                ClassUtils.getUserClass(marked.type()).getName() + "."
+                        + marked.method().getName());
+        guards.ready()
+                .then(guards.offering(job))
+                .or(method.handle().cancelled())
+                .subscribe();
+    }
+
+    private LeaderGuards guards() {
+        return Objects.requireNonNull(beans).getBean(LeaderOnlyProcessor.class).guards();
     }
 
     private boolean isRemembered(MarkedMethod marked, String beanName) {

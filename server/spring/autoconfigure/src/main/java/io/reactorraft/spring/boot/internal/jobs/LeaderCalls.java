@@ -1,6 +1,8 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -12,14 +14,22 @@ import reactor.util.context.ContextView;
  * new ones, and waits for these. What they call themselves goes on, so none ends half done. Thread-safe.
  */
 final class LeaderCalls {
+    static final Duration BEFORE_FIRST_HOLD = Duration.ofSeconds(2);
+    static final Duration LONGEST_HOLD = Duration.ofSeconds(20);
+    static final Duration BETWEEN_HOLDS = Duration.ofMinutes(2);
+    private static final Duration LOOK = Duration.ofMillis(50);
+
     private final ThreadLocal<Boolean> inside;
+    private final AtomicInteger holds = new AtomicInteger();
     private final Sinks.Empty<Void> closing = Sinks.empty();
     private final Sinks.Empty<Void> overdue = Sinks.empty();
     private final Sinks.Many<Boolean> taking = Sinks.many().replay().latestOrDefault(true);
     private Sinks.Empty<Void> refusing = Sinks.empty();
     private Sinks.@Nullable Empty<Void> idle;
     private volatile boolean isOverdue;
+    private volatile boolean isCalledDirectly;
     private int running;
+    private int streams;
 
     /** The handovers that are under way, and one for a stop. */
     private int refusals;
@@ -39,7 +49,13 @@ final class LeaderCalls {
 
     /** Whether the call may begin. Then {@link #end} has to follow. */
     boolean begin(ContextView context) {
+        expectDirectCalls();
         return begin(isInside(context));
+    }
+
+    /** The same for the run of a firing, which stays due otherwise. */
+    boolean beginRun() {
+        return holds.get() == 0 && begin(false);
     }
 
     private synchronized boolean begin(boolean isPart) {
@@ -141,15 +157,49 @@ final class LeaderCalls {
         }
     }
 
-    /** Takes no calls, waits for those that run, and takes calls again once {@code change} has ended. */
+    /** A call that may have no end of its own begins, with 1, or ends, with -1. */
+    synchronized void countStreams(int change) {
+        streams += change;
+    }
+
+    /**
+     * Waits for a moment at which only streams run, and skips no call meanwhile. Then it ends the streams, and takes no calls until
+     * {@code change} has ended. Runs may follow one another without a gap, so their claims are held back now and then.
+     */
     Mono<Void> between(Mono<Void> change) {
-        return Mono.using(
-                () -> {
-                    refuse();
-                    return this;
-                },
-                same -> idle().then(change),
-                LeaderCalls::resume);
+        Mono<Long> hold =
+                Mono.using(holds::incrementAndGet, count -> Mono.delay(LONGEST_HOLD), count -> holds.decrementAndGet());
+        Mono<Void> holdNowAndThen = hold.then(Mono.delay(BETWEEN_HOLDS))
+                .repeat()
+                .delaySubscription(BEFORE_FIRST_HOLD)
+                .then();
+        return Mono.firstWithSignal(
+                        idle(),
+                        Flux.interval(LOOK)
+                                .filter(look -> hasOnlyStreams())
+                                .next()
+                                .then(),
+                        holdNowAndThen)
+                .then(Mono.using(
+                        () -> {
+                            refuse();
+                            return this;
+                        },
+                        same -> idle().then(change),
+                        LeaderCalls::resume));
+    }
+
+    private synchronized boolean hasOnlyStreams() {
+        return running == streams;
+    }
+
+    /** The application has a method without a schedule, or has called one with a schedule. */
+    void expectDirectCalls() {
+        isCalledDirectly = true;
+    }
+
+    boolean isCalledDirectly() {
+        return isCalledDirectly;
     }
 
     boolean isOverdue() {

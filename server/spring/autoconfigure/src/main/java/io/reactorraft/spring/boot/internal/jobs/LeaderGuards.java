@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
@@ -31,10 +30,11 @@ public final class LeaderGuards {
     private final Map<String, Guard> named = new ConcurrentHashMap<>();
     private final LeaderCalls ofRuntimeJobs;
     private final Map<Object, JobOffer.Item> runnable = new ConcurrentHashMap<>();
-    private final Set<MarkedMethod> required = ConcurrentHashMap.newKeySet();
+
     private final Sinks.One<Mono<Void>> readiness = Sinks.one();
     private final Set<Mono<Void>> jobs = ConcurrentHashMap.newKeySet();
     private volatile CallListener listener = (method, runs) -> {};
+    private volatile Mono<Void> farewell = Mono.empty();
     private State state = State.WAITING;
 
     private enum State {
@@ -138,21 +138,15 @@ public final class LeaderGuards {
 
     /** Notes a method of the application. Refuses a name that has no effect in this application. */
     void require(MarkedMethod marked, boolean isSwitchedOn) {
-        String text = marked.annotation().value();
-        NamedStanding standing = require(text, marked.method()).standing;
-        if (!marked.hasSchedule() || !required.add(marked)) {
-            return;
-        }
-        if (standing != null) {
+        Guard guard = require(marked.annotation().value(), marked.method());
+        NamedStanding standing = guard.standing;
+        if (!marked.hasSchedule()) {
+            guard.calls.expectDirectCalls();
+        } else if (standing != null) {
             standing.addSchedule();
-        }
-        if (standing != null && isSwitchedOn) {
-            ready().doOnSuccess(now -> standing.enable()).subscribe();
-        }
-        if (isSwitchedOn && marked.recurs() && marked.whyNotRemembered() != null) {
-            String id = ClassUtils.getUserClass(marked.type()).getName() + "."
-                    + marked.method().getName();
-            ready().then(offering(new JobOffer.Item(names.of(text), id))).subscribe();
+            if (isSwitchedOn) {
+                ready().doOnSuccess(now -> standing.enable()).subscribe();
+            }
         }
     }
 
@@ -174,7 +168,8 @@ public final class LeaderGuards {
         }
         NamedLeaderships.Candidate candidate = all.candidate(name);
         LeaderCalls calls = group.calls.besides();
-        return addOnce(name, new Guard(candidate, calls, new NamedStanding(candidate, calls)));
+        return addOnce(
+                name, new Guard(candidate, calls, new NamedStanding(candidate, change -> between(calls, change))));
     }
 
     private synchronized Guard addOnce(String name, Guard added) {
@@ -224,7 +219,7 @@ public final class LeaderGuards {
                         .subscribe();
             }
         }
-        return group.callsEnded();
+        return group.callsEnded().and(farewell);
     }
 
     /** After {@link #close}: completes once the calls under all leaderships have ended. */
@@ -245,9 +240,20 @@ public final class LeaderGuards {
         });
     }
 
-    /** Takes no calls under the group's leadership until the running calls have ended, and then the handover has. */
+    /** Subscribes to a handover that can wait, at a moment at which it breaks no call under the group's leadership off. */
     public Mono<Void> betweenGroupCalls(Mono<Void> handover) {
-        return group.calls.between(handover);
+        return between(group.calls, handover);
+    }
+
+    /** The runners of the other instances have skipped their calls. So those of this instance must still find the leadership. */
+    private Mono<Void> between(LeaderCalls calls, Mono<Void> handover) {
+        return Mono.defer(() -> calls.isCalledDirectly() ? ready() : Mono.empty())
+                .then(calls.between(handover));
+    }
+
+    /** A shutdown begins with this, and hands the group's leadership over afterwards. It limits its own time, and never fails. */
+    public void atClose(Mono<Void> work) {
+        farewell = work;
     }
 
     /**

@@ -137,10 +137,15 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             Callable<Publisher<?>> work,
             boolean mayBeEndless) {
         Mono<Void> shutdown = mayBeEndless ? calls.refusing() : calls.overdue();
+        int streams = mayBeEndless ? 1 : 0;
+        calls.countStreams(streams);
         return untilLoss
                 .apply(Flux.from(publisher(() -> calls.run(work::call))))
                 .takeUntilOther(OwnThreads.after(shutdown))
-                .doFinally(signal -> calls.end())
+                .doFinally(signal -> {
+                    calls.countStreams(-streams);
+                    calls.end();
+                })
                 .contextWrite(inner -> inner.put(LeaderCalls.class, true));
     }
 

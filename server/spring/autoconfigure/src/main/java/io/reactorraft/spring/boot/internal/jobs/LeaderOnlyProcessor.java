@@ -166,6 +166,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         ConfigurableListableBeanFactory all = beans;
         try {
             return all != null
+                    && marked.hasSchedule()
                     && all.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0
                     && marked.isSwitchedOn(new EmbeddedValueResolver(all));
         } catch (IllegalArgumentException unresolved) {

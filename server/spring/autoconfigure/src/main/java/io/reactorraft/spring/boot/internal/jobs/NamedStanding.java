@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import java.util.function.UnaryOperator;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -10,7 +11,7 @@ import reactor.core.publisher.Sinks;
  */
 final class NamedStanding {
     private final NamedLeaderships.Candidate candidate;
-    private final LeaderCalls calls;
+    private final UnaryOperator<Mono<Void>> afterCalls;
     private final Sinks.Many<Boolean> fit = Sinks.many().replay().latestOrDefault(true);
     private Wish wish = Wish.NONE;
     private boolean isStarted;
@@ -26,9 +27,9 @@ final class NamedStanding {
         ALWAYS
     }
 
-    NamedStanding(NamedLeaderships.Candidate candidate, LeaderCalls calls) {
+    NamedStanding(NamedLeaderships.Candidate candidate, UnaryOperator<Mono<Void>> afterCalls) {
         this.candidate = candidate;
-        this.calls = calls;
+        this.afterCalls = afterCalls;
     }
 
     NamedLeaderships.Candidate candidate() {
@@ -90,7 +91,7 @@ final class NamedStanding {
         wish = next;
         switch (next) {
             case NONE -> candidate.withdraw();
-            case IF_UNWANTED -> candidate.standIfUnwanted(calls::between);
+            case IF_UNWANTED -> candidate.standIfUnwanted(afterCalls);
             case ALWAYS -> candidate.stand();
         }
     }

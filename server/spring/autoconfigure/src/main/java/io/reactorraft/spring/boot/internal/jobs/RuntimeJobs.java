@@ -132,6 +132,15 @@ public final class RuntimeJobs implements RaftJobs, DisposableBean {
             return false;
         }
         made.end.tryEmitEmpty();
+        if (made.job
+                .ownedBy(id)
+                .equals(made.job)) { // only its own leadership shows whether another instance has the job
+            forgetAfterItsEnd(id, made);
+        }
+        return true;
+    }
+
+    private void forgetAfterItsEnd(String id, Made made) {
         Disposable.Swap request = Disposables.swap();
         forgetting.put(id, request);
         request.update(made.ended
@@ -141,7 +150,6 @@ public final class RuntimeJobs implements RaftJobs, DisposableBean {
                         isForgotten -> {},
                         failed -> LOG.info(
                                 "The group keeps the removed job '{}' for 7 days: {}", id, failed.getMessage())));
-        return true;
     }
 
     @Override

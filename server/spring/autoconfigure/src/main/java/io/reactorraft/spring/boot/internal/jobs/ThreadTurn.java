@@ -89,7 +89,7 @@ final class ThreadTurn implements JobTurn {
     }
 
     private synchronized boolean count() {
-        isCounted = !isCancelled && place.calls.begin(Context.empty());
+        isCounted = !isCancelled && place.calls.beginRun();
         return isCounted;
     }
 

@@ -10,13 +10,12 @@ import io.reactorraft.spring.boot.internal.jobs.LeaderGuards;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +37,11 @@ public final class JobPlacement {
     /** The leadership moves so long before a firing, which then begins on time. */
     private static final Duration LEAD_TIME = Duration.ofSeconds(5);
 
-    /** A handover would break a run off, or hold all other jobs up behind it. So none takes place beside a run of this age. */
-    private static final Duration LONG_RUN = Duration.ofSeconds(5);
+    /** A leader may lack a nightly job all day, and the list of jobs may be long. Less than the lead time. */
+    private static final int LOOKS_BETWEEN_LISTS = 4;
 
-    private static final Duration LONGEST_HANDOVER = Duration.ofSeconds(20);
+    private static final Duration SILENT_WAIT = Duration.ofSeconds(30);
+    private static final Duration LONGEST_FAREWELL = Duration.ofMillis(500);
 
     /** A handover holds up calls and writes. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
@@ -51,11 +51,14 @@ public final class JobPlacement {
     private final LeaderMoves moves;
 
     // One look at a time uses these.
-    private final Set<String> warnedOf = new HashSet<>();
+    private final Map<String, Boolean> warnedOf = new HashMap<>(); // whether the job was due
+
     private Set<String> lackedBefore = Set.of();
     private final AtomicInteger failures = new AtomicInteger();
     private volatile Disposable handover = Disposables.disposed();
     private boolean wasRefused;
+    private int looksInLack;
+    private volatile boolean hasOffered;
 
     public JobPlacement(Coordination coordination, Instance instance, LeaderGuards guards, LeaderMoves moves) {
         this.board = new OfferBoard(coordination, instance);
@@ -65,6 +68,11 @@ public final class JobPlacement {
 
     /** Works until it is cancelled. */
     public Mono<Void> run() {
+        guards.atClose(Mono.defer(() -> {
+                    handover.dispose();
+                    return hasOffered ? board.withdraw().timeout(LONGEST_FAREWELL) : Mono.empty();
+                })
+                .onErrorComplete());
         Flux<Void> looks = Flux.interval(LOOK)
                 .withLatestFrom(board.views(), (tick, view) -> view)
                 .onBackpressureDrop()
@@ -86,6 +94,9 @@ public final class JobPlacement {
 
     private Mono<Void> look(OfferBoard.View view) {
         JobOffer own = guards.offer();
+        if (!own.equals(JobOffer.NONE)) {
+            hasOffered = true;
+        }
         Mono<Void> posted = board.post(view, own).onErrorResume(this::failed);
         if (guards.isClosed()) {
             handover.dispose();
@@ -103,8 +114,9 @@ public final class JobPlacement {
         }
         Set<String> before = lackedBefore; // instances that start together are ready a moment apart
         lackedBefore = lacking.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
-        warnedOf.retainAll(lackedBefore);
-        Mono<Void> placed = Collections.disjoint(before, lackedBefore)
+        warnedOf.keySet().retainAll(lackedBefore);
+        looksInLack = Collections.disjoint(before, lackedBefore) ? 0 : looksInLack + 1;
+        Mono<Void> placed = looksInLack % LOOKS_BETWEEN_LISTS != 1
                 ? Mono.empty()
                 : JobList.of(board.coordination().admin())
                         .doOnNext(jobs -> lacking.forEach((name, ids) -> place(name, ids, offers, jobs)))
@@ -114,15 +126,15 @@ public final class JobPlacement {
 
     private void place(String name, Set<String> lacking, Offers offers, JobList jobs) {
         Set<String> due = lacking.stream()
-                .filter(id -> isDue(jobs.byId().get(id)))
+                .filter(id -> mayBeDue(jobs.byId().get(id)))
                 .collect(Collectors.toCollection(TreeSet::new));
         List<String> heirs = offers.heirs(name, due).stream()
                 .filter(heir -> !name.isEmpty() || moves.canLead(heir))
                 .toList();
         if (heirs.isEmpty()) {
-            due.stream().filter(warnedOf::add).forEach(id -> warn(name, id));
+            due.forEach(id -> warn(name, id, jobs.byId().get(id)));
         }
-        if (name.isEmpty() && (heirs.isEmpty() || hasLongRun(offers, jobs))) {
+        if (name.isEmpty() && heirs.isEmpty()) {
             handover.dispose();
         } else if (name.isEmpty() && handover.isDisposed()) {
             handOver(heirs.get(failures.get() % heirs.size()), due.iterator().next());
@@ -130,33 +142,31 @@ public final class JobPlacement {
     }
 
     /** The group does not know when a job without the memory is due, nor whether a job repeats a run. */
-    private static boolean isDue(@Nullable JobStatus job) {
-        if (job == null || job.runRequested()) {
+    private static boolean mayBeDue(@Nullable JobStatus job) {
+        if (job == null || isDue(job)) {
             return true;
         }
-        Instant next = job.nextFiring();
         JobStatus.Run last = job.lastRun();
-        return !job.paused()
-                && ((next != null && next.isBefore(Instant.now().plus(LEAD_TIME)))
-                        || (last != null && last.outcome() != JobStatus.Outcome.SUCCEEDED));
+        return !job.paused() && last != null && last.outcome() != JobStatus.Outcome.SUCCEEDED;
     }
 
-    private static void warn(String name, String job) {
-        LOG.warn(
-                "The job '{}' is due, and does not run. This instance has {} and cannot run the job, and no instance that could take"
-                        + " over can run both the job and this instance's jobs. Give the job a leadership of its own: @LeaderOnly(\"{}\")",
-                job,
-                name.isEmpty() ? "the group's leadership" : "the leadership '" + name + "'",
-                job);
+    private static boolean isDue(JobStatus job) {
+        Instant next = job.nextFiring();
+        return job.runRequested()
+                || (!job.paused() && next != null && next.isBefore(Instant.now().plus(LEAD_TIME)));
     }
 
-    private static boolean hasLongRun(Offers offers, JobList jobs) {
-        Instant limit = Instant.now().minus(LONG_RUN);
-        return offers.own("").stream()
-                .map(jobs.byId()::get)
-                .filter(Objects::nonNull)
-                .map(JobStatus::openRun)
-                .anyMatch(run -> run != null && run.began().isBefore(limit));
+    private void warn(String name, String id, @Nullable JobStatus job) {
+        boolean isDue = job != null && isDue(job);
+        if (!Objects.equals(warnedOf.put(id, isDue), isDue)) {
+            LOG.warn(
+                    "The job '{}' {}. This instance has {} and cannot run the job, and no instance that could take"
+                            + " over can run both the job and this instance's jobs. Give the job a leadership of its own: @LeaderOnly(\"{}\")",
+                    id,
+                    isDue ? "is due, and does not run" : "has no owner",
+                    name.isEmpty() ? "the group's leadership" : "the leadership '" + name + "'",
+                    id);
+        }
     }
 
     private void handOver(String heir, String job) {
@@ -164,15 +174,18 @@ public final class JobPlacement {
             LOG.info("This instance hands the leadership to {}, which can run the job '{}'", heir, job);
             return moves.handTo(heir);
         });
+        Mono<Void> warning = Mono.delay(SILENT_WAIT)
+                .doOnNext(late -> LOG.warn(
+                        "The job '{}' waits for the leadership, which goes to {} once the runners and @LeaderOnly calls of this instance have ended",
+                        job,
+                        heir))
+                .then(Mono.never());
         handover = guards.betweenGroupCalls(move)
-                .timeout(
-                        LONGEST_HANDOVER,
-                        Mono.error(() -> new TimeoutException(
-                                "the running @LeaderOnly calls and the handover took more than " + LONGEST_HANDOVER)))
+                .or(warning)
                 .onErrorResume(error -> {
                     failures.incrementAndGet();
                     LOG.warn(
-                            "The job '{}' is due, and {} has not taken the leadership: {}",
+                            "The job '{}' has no owner, and {} has not taken the leadership: {}",
                             job,
                             heir,
                             error.getMessage());

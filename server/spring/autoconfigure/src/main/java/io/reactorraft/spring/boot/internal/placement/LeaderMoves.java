@@ -22,7 +22,7 @@ public interface LeaderMoves {
     /** Whether the instance could take over from this one now. */
     boolean canLead(String instance);
 
-    /** Completes once this instance leads no longer. */
+    /** Completes once that instance leads. */
     Mono<Void> handTo(String instance);
 
     /** What every instance does, while it runs, so that the moves of others succeed. */

@@ -51,6 +51,10 @@ record OfferBoard(Coordination coordination, Instance instance) {
                 : map().put(id, own.encode()).then();
     }
 
+    Mono<Void> withdraw() {
+        return map().remove(instance.id());
+    }
+
     /** Removes the entries of instances that are gone. */
     Mono<Void> sweep(View view) {
         return Flux.fromIterable(view.entries.keySet())

@@ -19,10 +19,6 @@ final class Offers {
         others.forEach((instance, offer) -> this.others.put(instance, offer.byLeadership()));
     }
 
-    Set<String> own(String leadership) {
-        return under(leadership, own);
-    }
-
     /** The jobs that only others can run, by leadership. */
     Map<String, Set<String>> lacking() {
         Map<String, Set<String>> found = new TreeMap<>();

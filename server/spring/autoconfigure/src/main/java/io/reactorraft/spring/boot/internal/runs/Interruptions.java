@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot.internal.runs;
 
 import java.nio.channels.ClosedByInterruptException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
@@ -13,7 +14,7 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  * Tells a run that the shutdown has ended from one that has succeeded or failed.
  *
  * @param shutsDown whether the shutdown has begun
- * @param hasInterrupted whether the shutdown has interrupted the threads of jobs. A method may swallow that, and return half done
+ * @param hasInterrupted whether the shutdown has interrupted the calling thread. A method may swallow that, and return half done
  */
 public record Interruptions(BooleanSupplier shutsDown, BooleanSupplier hasInterrupted) {
     /** Causes may form a circle. */
@@ -22,12 +23,27 @@ public record Interruptions(BooleanSupplier shutsDown, BooleanSupplier hasInterr
     /** Spring has no getter for it. */
     private static final String WAITS = "waitForTasksToCompleteOnShutdown";
 
-    /** Whether this scheduler lets its tasks end when it is destroyed. */
-    public static boolean waitsForTasks(TaskScheduler scheduler) {
+    /**
+     * For Spring's schedulers. A pool interrupts its threads when it is destroyed, unless it waits for its tasks. Spring's router does
+     * not tell which scheduler it chose, but the name of the thread does.
+     */
+    public static Interruptions of(
+            Stream<TaskScheduler> schedulers, BooleanSupplier shutsDown, BooleanSupplier destroysBeans) {
+        List<String> prefixes = schedulers
+                .filter(Interruptions::interrupts)
+                .map(pool -> ((ExecutorConfigurationSupport) pool).getThreadNamePrefix())
+                .toList();
+        return new Interruptions(
+                shutsDown,
+                () -> destroysBeans.getAsBoolean()
+                        && prefixes.stream().anyMatch(Thread.currentThread().getName()::startsWith));
+    }
+
+    private static boolean interrupts(TaskScheduler scheduler) {
         DirectFieldAccessor fields = new DirectFieldAccessor(scheduler);
         return scheduler instanceof ExecutorConfigurationSupport
                 && fields.isReadableProperty(WAITS)
-                && Boolean.TRUE.equals(fields.getPropertyValue(WAITS));
+                && Boolean.FALSE.equals(fields.getPropertyValue(WAITS));
     }
 
     /** For a method that has just ended on this thread. */

@@ -1,11 +1,15 @@
 package io.reactorraft.spring.boot.internal.runs;
 
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
 
 /**
  * The threads of one scheduler or pool, as jobs wait for them. Spring Boot's scheduler has one thread. If an operator frees a run that
@@ -15,12 +19,16 @@ public final class JobThreads {
     /** Threads that may hang at a time, and still have a stand-in. */
     static final int MAX_STAND_INS = 16;
 
+    /** A decorator or a limit of the executor may drop a task. So the queue is counted anew after this wait, which then doubles. */
+    static final Duration RECOUNT_AFTER = Duration.ofSeconds(10);
+
     private static final Logger LOG = LoggerFactory.getLogger(JobThreads.class);
 
     private final Executor executor;
     private final Set<Runnable> waiting = new LinkedHashSet<>();
     private int queued;
     private int standIns;
+    private Disposable recounting = Disposables.disposed();
 
     public JobThreads(Executor executor) {
         this.executor = executor;
@@ -36,20 +44,59 @@ public final class JobThreads {
         synchronized (this) {
             waiting.add(turn);
             notifyAll();
-            if (queued >= waiting.size()) {
-                return;
+            if (recounting.isDisposed()) {
+                recountAfter(RECOUNT_AFTER);
             }
-            queued++;
         }
         try {
-            executor.execute(() -> dequeue().run());
+            fillQueue();
         } catch (RuntimeException refused) {
-            synchronized (this) {
-                queued--;
-                waiting.remove(turn);
-            }
+            withdraw(turn);
             throw refused;
         }
+    }
+
+    private void fillQueue() {
+        while (takePlace()) {
+            try {
+                executor.execute(() -> dequeue().run());
+            } catch (RuntimeException refused) {
+                leavePlace();
+                throw refused;
+            }
+        }
+    }
+
+    private synchronized boolean takePlace() {
+        boolean isNeeded = queued < waiting.size();
+        queued += isNeeded ? 1 : 0;
+        return isNeeded;
+    }
+
+    private synchronized void leavePlace() {
+        queued = Math.max(0, queued - 1);
+    }
+
+    private synchronized void recountAfter(Duration wait) {
+        recounting.dispose();
+        if (!waiting.isEmpty()) {
+            recounting = Mono.delay(wait)
+                    .subscribe(
+                            over -> {
+                                executor.execute(this::recount);
+                                recountAfter(wait.multipliedBy(2));
+                            },
+                            refused -> LOG.debug("The executor of jobs takes no task", refused));
+        }
+    }
+
+    /** All tasks from before this one have begun, or were dropped. */
+    private void recount() {
+        synchronized (this) {
+            queued = 0;
+            recountAfter(RECOUNT_AFTER);
+        }
+        fillQueue();
     }
 
     public synchronized void withdraw(Runnable turn) {
@@ -57,7 +104,7 @@ public final class JobThreads {
     }
 
     private synchronized Runnable dequeue() {
-        queued--;
+        leavePlace();
         return next();
     }
 

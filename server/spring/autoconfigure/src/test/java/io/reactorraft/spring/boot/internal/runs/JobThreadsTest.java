@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import reactor.test.scheduler.VirtualTimeScheduler;
 
 class JobThreadsTest {
     private final List<Runnable> queue = new ArrayList<>();
@@ -41,5 +43,23 @@ class JobThreadsTest {
         isBack.complete(null);
         assertThat(standIns).hasSize(JobThreads.MAX_STAND_INS);
         Awaitility.await().atMost(Soon.LIMIT).until(() -> standIns.stream().noneMatch(Thread::isAlive));
+    }
+
+    @Test
+    void aTaskThatTheExecutorDropsIsReplaced() {
+        VirtualTimeScheduler time = VirtualTimeScheduler.getOrSet();
+        AtomicInteger runs = new AtomicInteger();
+        try {
+            threads.add(runs::incrementAndGet);
+            queue.clear();
+            time.advanceTimeBy(JobThreads.RECOUNT_AFTER.multipliedBy(1_023));
+            assertThat(queue).hasSize(10);
+            while (!queue.isEmpty()) {
+                queue.remove(0).run();
+            }
+            assertThat(runs).hasValue(1);
+        } finally {
+            VirtualTimeScheduler.reset();
+        }
     }
 }
