@@ -45,8 +45,7 @@ final class Campaign {
         listed = new Endpoints(plane, HEADLESS_SERVICE, plan.dnsLag());
         new ClusterDns(HEADLESS_SERVICE, listed).serve(work);
         List<String> arguments = new ArrayList<>(plan.arguments());
-        arguments.addAll(List.of(
-                "--witness.ledger=" + ledger, "--spring.task.scheduling.pool.size=4", "--logging.level.root=info"));
+        arguments.addAll(List.of("--witness.ledger=" + ledger, "--logging.level.root=info"));
         kubelet = new Kubelet(plane, work.resolve("pods"), arguments, findings::problem);
         traffic = new Traffic(new Endpoints(plane, "leadership", PROXY_LAG), kubelet::isKilled, findings::problem);
     }
