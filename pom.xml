@@ -53,6 +53,7 @@
     <module>tests/testkit</module>
     <module>tests/simulation</module>
     <module>tests/integration</module>
+    <module>tests/jobs</module>
     <module>tests/benchmarks</module>
     <module>tests/architecture</module>
   </modules>

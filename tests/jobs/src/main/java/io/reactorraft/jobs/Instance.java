@@ -1,0 +1,94 @@
+package io.reactorraft.jobs;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** A process with its log. For one thread. */
+record Instance(Process process, Path log) implements AutoCloseable {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LOOK = Duration.ofMillis(40);
+
+    static Instance start(List<String> command, Path log) {
+        try {
+            return new Instance(
+                    new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(log.toFile())
+                            .start(),
+                    log);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    static void await(String what, BooleanSupplier reached) {
+        long end = System.nanoTime() + LIMIT.toNanos();
+        while (!reached.getAsBoolean()) {
+            if (System.nanoTime() - end > 0) {
+                throw new IllegalStateException("waited in vain for " + what);
+            }
+            LockSupport.parkNanos(LOOK.toNanos());
+        }
+    }
+
+    /** The complete lines of a file that another process writes. */
+    static Stream<String> lines(Path file) {
+        try {
+            String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+            return text.substring(0, text.lastIndexOf('\n') + 1).lines();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** Waits for the answer of the {@link Application}. */
+    String ask(String question) {
+        int before = answers().size();
+        try {
+            process.outputWriter().append(question).append('\n').flush();
+        } catch (IOException failed) {
+            throw new UncheckedIOException("the process has ended: see " + log, failed);
+        }
+        await("an answer in " + log, () -> !process.isAlive() || answers().size() > before);
+        return answers().stream()
+                .skip(before)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("the process has ended: see " + log));
+    }
+
+    void awaitYes(String question) {
+        await("'" + question + "' in " + log, () -> Boolean.parseBoolean(ask(question)));
+    }
+
+    private List<String> answers() {
+        return lines(log)
+                .filter(line -> line.startsWith(Application.ANSWER))
+                .map(line -> line.substring(Application.ANSWER.length()))
+                .toList();
+    }
+
+    List<String> warnings() {
+        return lines(log)
+                .filter(line -> line.contains(" WARN ") || line.contains(" ERROR "))
+                .toList();
+    }
+
+    /** Sends SIGTERM, and leaves the standard input open. */
+    void stop() {
+        process.toHandle().destroy();
+        await("the end of " + log, () -> !process.isAlive());
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
