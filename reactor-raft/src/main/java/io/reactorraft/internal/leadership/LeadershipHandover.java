@@ -54,6 +54,7 @@ public final class LeadershipHandover {
     private @Nullable String nominee;
     private long nomineeTerm;
     private long nominatedNanos;
+    private long nominatedIndex;
 
     public LeadershipHandover(NodeContext node, MemberDirectory members, NodeFitness health) {
         this.node = node;
@@ -172,6 +173,7 @@ public final class LeadershipHandover {
         }
         nominee = members.roster().voters().contains(id) || !node.settings().isSelfManaged() ? null : id;
         nomineeTerm = core.term();
+        nominatedIndex = core.lastIndex();
         nominatedNanos = node.nanoTime();
         if (nominee == null) {
             core.transferLeadership(id);
@@ -184,6 +186,11 @@ public final class LeadershipHandover {
         boolean isInTime = node.nanoTime() - nominatedNanos
                 < 2 * node.config().electionTimeout().toNanos();
         return isInTime && nomineeTerm == core.term() ? nominee : null;
+    }
+
+    /** The last index of the log when the {@link #nominee} was named. */
+    public long nominatedIndex() {
+        return nominatedIndex;
     }
 
     /** Why leadership cannot be handed to this member; null: it can. */

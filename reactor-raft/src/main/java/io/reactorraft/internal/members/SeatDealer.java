@@ -147,12 +147,21 @@ final class SeatDealer implements MemberChanges {
         List<String> heirs = heirs(members, voters, current);
         String nominee = handover.nominee(core);
         if (nominee != null && members.stream().anyMatch(each -> each.id().equals(nominee) && mayLead(each))) {
+            if (changeIndex <= handover.nominatedIndex()) {
+                return askForSignOfLife(core, roster, nominee);
+            }
             voters.add(nominee); // as the leader it deals the seats anew
             heirs = roster.voters().contains(nominee) && current.contains(nominee) ? List.of(nominee) : heirs;
         }
         return succession.tick(core, heirs, nowNanos)
                 || changeVotes(core, roster, voters, current)
                 || changeMembers(core, roster, members);
+    }
+
+    /** A change without effect, for the member to acknowledge. A vote for a learner that has just died would end a group of two. */
+    private boolean askForSignOfLife(RawNode core, Roster roster, String id) {
+        Member unchanged = Objects.requireNonNull(roster.members().get(id));
+        return propose(core, List.of(ConfStates.single(ConfChangeType.UPDATE_NODE, id)), List.of(unchanged));
     }
 
     /** Members that have acknowledged the latest change. They lived a moment ago, which a recent heartbeat does not show as well. */

@@ -10,6 +10,7 @@ import io.reactorraft.Leadership;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.StateMachine;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.spi.Metric;
@@ -40,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,8 @@ final class Deployment {
     final Set<String> directories = new TreeSet<>();
     final Map<String, List<String>> savedFiles = new TreeMap<>();
     final Map<Metric, Long> counts = new EnumMap<>(Metric.class);
+    int maxVoters = 3;
+    Supplier<Map<String, StateMachine<?, ?>>> parts = Map::of;
     private final InMemoryNetwork network = new InMemoryNetwork(time, 1);
     private final Set<Pod> isolated = new LinkedHashSet<>();
 
@@ -83,7 +87,8 @@ final class Deployment {
 
         private Pod(int version) {
             state = new Words(version);
-            node = new RenewingNode<>(settings(address, null), services(), Machines.of(state), threads());
+            node = new RenewingNode<>(
+                    settings(address, null), services(), new Machines<>(state, parts.get()), threads());
         }
 
         /** As this process, but without a given address. */
@@ -101,7 +106,7 @@ final class Deployment {
                     Map.of(),
                     RaftConfig.defaults(),
                     SETTLE,
-                    3,
+                    maxVoters,
                     false);
         }
 
@@ -223,11 +228,11 @@ final class Deployment {
                 && all.stream()
                         .allMatch(pod -> pod.group().status().phase() == DiscoveryStatus.Phase.MEMBER
                                 && pod.node.membership().members().size() == all.size()
-                                && voters(pod) == (all.size() < 3 ? 1 : 3)));
+                                && voters(pod) == Math.min(maxVoters, all.size() - 1 + all.size() % 2)));
         pass(Duration.ofSeconds(1));
     }
 
-    private static long voters(Pod pod) {
+    static long voters(Pod pod) {
         return pod.node.membership().members().stream()
                 .filter(each -> !each.learner())
                 .count();
