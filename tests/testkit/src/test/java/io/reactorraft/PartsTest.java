@@ -197,6 +197,46 @@ class PartsTest {
     }
 
     @Test
+    void aVersionThatIsNotWantedLeavesTheWayBackOpen() {
+        VirtualCluster cluster = knowingMoreThanItWants(14);
+        assertThat(cluster.node("n1").status().parts()).containsExactly(new RaftStatus.Part("locks", 1, List.of()));
+        Told.of(cluster.node("n3").snapshot()).after(cluster).value();
+        cluster.part("n3", "locks", 1);
+        restart(cluster, "n3");
+        lock(cluster, "n3", "l2");
+        assertAll(cluster, List.of(), List.of("l1", "l2"));
+
+        cluster.partsWant(2);
+        lock(cluster, "n1", "l3");
+        cluster.pass(Duration.ofSeconds(5));
+        assertThat(cluster.node("n1").status().parts()).containsExactly(new RaftStatus.Part("locks", 1, List.of("n3")));
+    }
+
+    @Test
+    void aVersionRisesAsFarAsItIsWantedAndKnownAndNeverFalls() {
+        VirtualCluster cluster = knowingMoreThanItWants(15);
+        for (int wanted : List.of(2, 1, 9)) {
+            cluster.partsWant(wanted);
+            lock(cluster, "n1", "wants " + wanted);
+            cluster.pass(SECOND);
+            assertThat(cluster.node("n1").status().parts())
+                    .containsExactly(new RaftStatus.Part("locks", wanted == 9 ? 3 : 2, List.of()));
+        }
+    }
+
+    private static VirtualCluster knowingMoreThanItWants(long seed) {
+        VirtualCluster cluster = new VirtualCluster(seed, 3);
+        cluster.network.askPeers();
+        cluster.partsWant(1);
+        ALL.forEach(id -> cluster.part(id, "locks", 3));
+        cluster.started();
+        cluster.pass(SECOND);
+        lock(cluster, "n1", "l1");
+        cluster.pass(SECOND);
+        return cluster;
+    }
+
+    @Test
     void aMemberThatLacksThePartAppliesNothingAndSaysWhy() {
         VirtualCluster cluster = withPart(7, 1);
         lock(cluster, "n1", "l1");

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
@@ -46,6 +47,7 @@ public final class VirtualCluster {
     private final Map<String, Journal> parts = new HashMap<>();
     private final Set<String> withoutStateMachine = new HashSet<>();
     private boolean first;
+    private int wantedVersion = Integer.MAX_VALUE;
     private final Map<String, Integer> starts = new HashMap<>();
     private final Map<String, Duration> clocks = new HashMap<>();
     private final List<Member> members = new ArrayList<>();
@@ -183,11 +185,17 @@ public final class VirtualCluster {
         }
     }
 
+    /** From now on all parts want this version. */
+    public void partsWant(int version) {
+        wantedVersion = version;
+    }
+
     private Map<String, StateMachine<?, ?>> partsOf(String id) {
         Map<String, StateMachine<?, ?>> made = new HashMap<>();
         partVersions.getOrDefault(id, Map.of()).forEach((name, version) -> {
             Journal journal = name.equals("locks") ? new Locks(id) : new Journal(id);
             journal.version = version;
+            journal.wanted = () -> wantedVersion;
             parts.put(id + " " + name, journal);
             made.put(name, journal);
         });
@@ -346,6 +354,7 @@ public final class VirtualCluster {
         public final List<Integer> begunAnew = new ArrayList<>();
         public long awaitedIndex;
         private int version = 1;
+        private Supplier<Integer> wanted = this::version;
         private boolean first;
         private @Nullable RuntimeException unrestorable;
         private @Nullable Throwable uncapturable;
@@ -436,6 +445,11 @@ public final class VirtualCluster {
         @Override
         public int version() {
             return version;
+        }
+
+        @Override
+        public int wantedVersion() {
+            return wanted.get();
         }
 
         @Override

@@ -259,4 +259,19 @@ class BootstrapTest {
                     .hasCauseInstanceOf(RaftException.Stopped.class);
         });
     }
+
+    @Test
+    void aNewGroupBeginsAPartInTheVersionThatIsWanted() {
+        Deployment withPart = new Deployment();
+        withPart.parts = () -> {
+            Words part = new Words(3);
+            part.wanted = 2;
+            return Map.of("words", part);
+        };
+
+        assertThat(withPart.bootstrap(2))
+                .flatMap(pod -> pod.node.status().parts())
+                .extracting(part -> part.version())
+                .containsExactly(2, 2);
+    }
 }

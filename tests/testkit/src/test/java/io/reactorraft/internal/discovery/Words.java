@@ -21,10 +21,17 @@ final class Words implements StateMachine<String, String> {
     final List<Integer> beginnings = new ArrayList<>();
     boolean isBroken;
     Mono<Void> endOfRestore = Mono.empty();
+    int wanted;
     private final int version;
 
     Words(int version) {
         this.version = version;
+        this.wanted = version;
+    }
+
+    @Override
+    public int wantedVersion() {
+        return wanted;
     }
 
     @Override
