@@ -33,6 +33,9 @@ final class SessionKeeper {
     /** How often the end of a session is sent in the time of a session. The node's stop waits for less than a second. */
     private static final int END_TRIES = 150;
 
+    /** The stop waits no longer for a long session. */
+    private static final Duration LONGEST_END_PAUSE = Duration.ofMillis(100);
+
     /** Tries to end one session that may be unanswered at a time. */
     private static final int MAX_ENDS_IN_FLIGHT = 8;
 
@@ -174,7 +177,7 @@ final class SessionKeeper {
     /** So that nobody has to wait until the session expires. A try that hangs with a leader that is gone does not hold up the next. */
     private void endSession(long id) {
         unsettled++;
-        Duration pause = Duration.ofNanos(sessionNanos / END_TRIES);
+        Duration pause = Duration.ofNanos(Math.min(sessionNanos / END_TRIES, LONGEST_END_PAUSE.toNanos()));
         Flux.interval(pause, pause, workers.owner())
                 .onBackpressureDrop()
                 .startWith(0L)
