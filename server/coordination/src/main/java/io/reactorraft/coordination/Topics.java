@@ -3,21 +3,26 @@ package io.reactorraft.coordination;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.FluxSink;
 
 /** Subscribers by what they follow, so that an event costs nothing for those of other topics. Thread-safe. */
 final class Topics<K, T> {
-    private final Map<K, Set<FluxSink<T>>> subscribers = new ConcurrentHashMap<>();
+    private final Map<K, Map<Long, FluxSink<T>>> subscribers = new ConcurrentHashMap<>();
+    private final AtomicLong count =
+            new AtomicLong(); // gives subscribers an order, so that a simulation can be repeated
 
     /** Answers what removes the subscriber again. */
     Runnable add(K topic, FluxSink<T> sink) {
+        long number = count.incrementAndGet();
         subscribers.compute(topic, (same, others) -> {
-            Set<FluxSink<T>> all = others == null ? ConcurrentHashMap.newKeySet() : others;
-            all.add(sink);
+            Map<Long, FluxSink<T>> all = others == null ? new ConcurrentSkipListMap<>() : others;
+            all.put(number, sink);
             return all;
         });
         return () -> subscribers.computeIfPresent(topic, (same, all) -> {
-            all.remove(sink);
+            all.remove(number);
             return all.isEmpty() ? null : all;
         });
     }
@@ -32,6 +37,6 @@ final class Topics<K, T> {
     }
 
     void tell(K topic, T event) {
-        subscribers.getOrDefault(topic, Set.of()).forEach(sink -> sink.next(event));
+        subscribers.getOrDefault(topic, Map.of()).values().forEach(sink -> sink.next(event));
     }
 }
