@@ -98,6 +98,9 @@ final class JobPlan {
         if (isAhead(known, now) && moment.hasThirdRules) {
             return command.setRewind(JobDefine.newBuilder().setNext(latestNext(known, now)));
         }
+        if (isHeldUp(known, now) && moment.hasThirdRules) {
+            return command.setRewind(JobDefine.newBuilder().setNext(known.getNext()));
+        }
         if (moment.hasThirdRules && awaitsRetry(known, now)) {
             return retryTime(known, now) > now ? null : command.setBegin(begin(JobBegin.Cause.RETRY));
         }
@@ -128,7 +131,7 @@ final class JobPlan {
 
     /** Whether the job needs version 3 of the rules now. */
     boolean needsThirdRules(StoredJob known, long now) {
-        return awaitsRetry(known, now) || (isAhead(known, now) && hasFutureTimes(known, now));
+        return awaitsRetry(known, now) || isHeldUp(known, now) || (isAhead(known, now) && hasFutureTimes(known, now));
     }
 
     private boolean awaitsRetry(StoredJob known, long now) {
@@ -157,6 +160,13 @@ final class JobPlan {
         return known.getNext() - AHEAD_MILLIS > latestNext(known, now);
     }
 
+    /** Whether the coming firings would be passed over, because the job was resumed or its memory began while a clock was ahead. */
+    private boolean isHeldUp(StoredJob known, long now) {
+        return known.getNext() > now
+                && hasFutureTimes(known, now)
+                && (interval != null || Math.max(known.getSettled(), known.getSince()) <= now);
+    }
+
     private static boolean hasFutureTimes(StoredJob known, long now) {
         return Math.max(known.getSettled(), Math.max(known.getSince(), known.getResumed())) > now + AHEAD_MILLIS;
     }
@@ -177,7 +187,14 @@ final class JobPlan {
                 && moment.now - run.getBegan() <= job.latenessMillis()
                 && known.getSettled() < known.getSince()
                 && known.getSince() < known.getNext()
-                && (interval != null || after(run.getScheduled() - 1) == run.getScheduled());
+                && !stoodIn(run);
+    }
+
+    /** The group has no field for this. Such a run is claimed for a time that its schedule does not have. */
+    private boolean stoodIn(StoredRun run) {
+        return interval == null
+                ? after(run.getScheduled() - 1) != run.getScheduled()
+                : run.getScheduled() == run.getFirst() + 1;
     }
 
     /**
@@ -232,8 +249,12 @@ final class JobPlan {
         if (delayMillis() == 0 && all.next <= now) {
             return command.setPass(pass(JobPass.Why.MERGED, all));
         }
+        boolean standsIn = interval != null
+                && all.last == known.getSince()
+                && all.last + 1 < all.next
+                && known.getLast().getOutcome() == RunOutcome.RUN_UNKNOWN;
         return command.setBegin(begin(JobBegin.Cause.SCHEDULE)
-                .setScheduled(all.last)
+                .setScheduled(standsIn ? all.last + 1 : all.last)
                 .setMerged(all.count - 1)
                 .setNext(all.next));
     }

@@ -229,7 +229,11 @@ final class JobRunner {
         } else {
             ask(link.insist(command), answer -> {
                 if (answer.isDone() && command.hasPass()) {
-                    events.passed(command.getPass(), known);
+                    events.passed(
+                            command.getPass(),
+                            known.toBuilder()
+                                    .setLast(plan.asScheduled(known.getLast(), known))
+                                    .build());
                 }
                 learn(answer);
             });
