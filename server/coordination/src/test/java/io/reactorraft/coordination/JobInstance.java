@@ -17,6 +17,7 @@ import reactor.core.scheduler.Scheduler;
 final class JobInstance {
     private final ModelMember member;
     private final ManualScheduler threads = new ManualScheduler();
+    private final SchedulerThread thread = new SchedulerThread(threads);
     private final Sinks.Empty<Void> stop = Sinks.empty();
     private final List<Mono<Void>> jobs = new ArrayList<>();
     private final List<JobEvent> events;
@@ -24,14 +25,16 @@ final class JobInstance {
     private long now;
     private boolean standsStill;
     private int pauses;
+    private boolean hasCutRunsOff;
 
     JobInstance(ModelMember member, Duration sessionTime, Duration clockError, long nanos, List<JobEvent> events) {
         this.member = member;
         this.events = events;
         passUntil(nanos);
         Scheduler signals = new WallClock(ModelGroup.BEGIN.plus(clockError));
-        this.coordination =
-                new LocalCoordination(member, new Workers(threads, signals, () -> now), sessionTime).start();
+        this.coordination = new LocalCoordination(
+                        member, new Workers(threads, signals, thread.cancels(), () -> now), sessionTime)
+                .start();
     }
 
     /** The same threads, with a date. */
@@ -70,6 +73,10 @@ final class JobInstance {
         return coordination;
     }
 
+    SchedulerThread thread() {
+        return thread;
+    }
+
     /** The job ends in order with {@link #stopInOrder}. */
     void schedule(Job job, Function<Firing, Publisher<?>> work) {
         Sinks.Empty<Void> ended = Sinks.empty();
@@ -95,10 +102,18 @@ final class JobInstance {
         stop.tryEmitEmpty();
     }
 
-    /** As a shutdown of Spring: the jobs end first. */
-    void stopInOrder(Runnable then) {
+    /** As a shutdown of Spring: the jobs end first, unless that takes too long. */
+    void stopInOrder(Duration patience, Runnable then) {
         stopJobs();
-        Mono.when(jobs).doOnSuccess(all -> member.stop(then)).subscribe();
+        Mono.when(jobs)
+                .timeout(patience, Mono.fromRunnable(() -> hasCutRunsOff = true), threads)
+                .doOnSuccess(all -> member.stop(then))
+                .subscribe();
+    }
+
+    /** Whether a stop has lost its patience. */
+    boolean hasCutRunsOff() {
+        return hasCutRunsOff;
     }
 
     void passUntil(long nanos) {

@@ -1,6 +1,7 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.Committed;
+import io.reactorraft.coordination.JobApplication.Flaw;
 import io.reactorraft.coordination.ModelGroup.Program;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
@@ -11,22 +12,27 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import reactor.core.publisher.Mono;
-import reactor.core.publisher.SignalType;
 
 /**
  * One seed: three instances run jobs through restarts, kills, pauses, partitions, restores and new groups, with clocks that differ by 5 s.
  * Even seeds have a job of every two seconds. Odd seeds have daily jobs, in the nights around a change of daylight saving; the instances
  * are down by day, which saves heartbeats. One seed in five has planned restarts alone.
+ *
+ * <p>Each instance has one thread for its jobs, may start slowly or never get ready, and may lack jobs. One seed in three has a group that
+ * manages itself. In another, the time of the log runs ahead and is set back; that group is never lost, since no promise holds for both.
  */
 final class JobSeed {
     private static final Duration CLOCK_ERROR = Duration.ofMillis(2_500);
     private static final List<String> IDS = List.of("n1", "n2", "n3");
+    private static final Duration NEVER = Duration.ofDays(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final ZoneId ZONE = ZoneId.of("Europe/Berlin");
     private static final List<LocalDate> CHANGES = List.of(LocalDate.of(2026, 3, 29), LocalDate.of(2026, 10, 25));
     private static final List<LocalTime> TIMES = List.of(LocalTime.of(2, 30), LocalTime.of(3, 0));
@@ -35,9 +41,15 @@ final class JobSeed {
     private final Program program;
     private final boolean isDaily;
     private final boolean isPlanned;
+    private final boolean isSelfManaged;
+    private final boolean hasJumps;
+    private final boolean followsTheLeader;
+    private final String neverReady;
     private final LocalDate change;
     private final Duration sessionTime;
     private final JobWorld world;
+    private final JobApplication application;
+    private final Map<String, String> lacking = new HashMap<>(); // by leadership, the instance without its jobs
     private final List<JobLedger> ledgers = new ArrayList<>();
     private final Set<JobInstance> stopping = new HashSet<>();
     private List<ByteBuffer> backup = List.of();
@@ -45,16 +57,35 @@ final class JobSeed {
     private Instant lastBeginning;
     private boolean isCalm;
 
-    JobSeed(long seed, Program program) {
+    JobSeed(long seed, Program program, Flaw flaw) {
         this.random = new SplittableRandom(seed);
         this.program = program;
         this.isDaily = seed % 2 == 1;
         this.isPlanned = seed % 5 == 0;
+        this.isSelfManaged = seed % 3 == 0;
+        this.hasJumps = seed % 3 == 1;
+        this.followsTheLeader = seed % 4 == 0;
+        this.neverReady = followsTheLeader ? "" : anyOrNone();
         this.change = CHANGES.get((int) (seed / 2 % 2));
         this.sessionTime = isDaily ? Duration.ofMinutes(10) : Duration.ofSeconds(4);
         this.lastBeginning = at(change.minusDays(1), TIMES.get(0)).minusSeconds(isDaily ? 600 : 0);
         this.world = new JobWorld(random.split(), this::apply, lastBeginning, sessionTime);
-        jobs().forEach(job -> ledgers.add(new JobLedger(job, CLOCK_ERROR)));
+        this.application = new JobApplication(world, random.split(), flaw, Duration.ofSeconds(isDaily ? 60 : 6));
+        for (Job job : jobs()) {
+            ledgers.add(new JobLedger(vary(job), world, CLOCK_ERROR));
+            lacking.put(job.ownership().leadership(), anyOrNone());
+        }
+    }
+
+    private String anyOrNone() {
+        return random.nextBoolean() ? IDS.get(random.nextInt(IDS.size())) : "";
+    }
+
+    private Job vary(Job job) {
+        Job limited = random.nextBoolean() ? job.timeout(TIMEOUT) : job;
+        return random.nextInt(3) == 0
+                ? limited.retries(random.nextInt(1, 3), Duration.ofMillis(random.nextInt(3_000)))
+                : limited;
     }
 
     private List<Job> jobs() {
@@ -70,6 +101,7 @@ final class JobSeed {
         Duration lateness = isPlanned || random.nextBoolean() ? Duration.ofHours(1) : Duration.ofSeconds(3);
         return List.of(
                 Job.of("poll", everyTwo).repeats(repeats).maxLateness(lateness),
+                Job.of("mail", everyTwo).ownedBy("sync"),
                 Job.of("sync", Schedule.fixedRate(Duration.ofSeconds(9), Duration.ZERO)));
     }
 
@@ -88,7 +120,11 @@ final class JobSeed {
     private Result apply(CoordinationState state, Committed<Command> entry) {
         Result result = program.apply(state, entry);
         if (state == world.group().newest()) {
-            ledgers.forEach(each -> each.see(state.jobs().all().get(each.job().id()), world.now()));
+            ledgers.forEach(each -> each.see(state.jobs().all().get(each.job().id())));
+            OwnerSession freed = entry.command().hasFree() ? state.sessions().get(result.getNumber()) : null;
+            if (freed != null) {
+                ledgers.forEach(each -> each.free(freed.instance()));
+            }
         }
         return result;
     }
@@ -97,6 +133,10 @@ final class JobSeed {
     void run() {
         if (isPlanned) {
             world.group().calmDown();
+            application.calmDown();
+        }
+        if (isSelfManaged) {
+            world.group().beginGap();
         }
         if (isDaily) {
             for (int night = -1; night <= 1; night++) {
@@ -111,11 +151,11 @@ final class JobSeed {
         }
         calmDown();
         Instant until = world.now();
-        world.pass(isDaily ? sessionTime.multipliedBy(3) : Duration.ofSeconds(30)); // the log's time may stand for 18 s
+        world.pass(isDaily ? sessionTime.multipliedBy(3) : Duration.ofSeconds(60)); // the log's time may stand for 18 s
         for (JobLedger ledger : ledgers) {
             ledger.requireAllSettled(until);
             if (isPlanned) {
-                ledger.requireNoneLost();
+                ledger.requireNoneLost(until);
             }
             if (!ledger.violations().isEmpty()) {
                 throw new AssertionError(ledger.violations().get(0));
@@ -179,6 +219,8 @@ final class JobSeed {
             later(() -> start(instance.id()));
         } else if (kind < 12) {
             restart(instance);
+        } else if (hasJumps) {
+            jump();
         } else if (kind < 14) {
             backup = world.backup();
         } else if (world.now().isAfter(lastBeginning.plusSeconds(25))) { // fencing tokens need that time
@@ -186,9 +228,17 @@ final class JobSeed {
         }
     }
 
+    /** The engine sets the time back only by more than a minute. */
+    private void jump() {
+        if (!world.group().isAhead() && random.nextBoolean()) {
+            world.group().runAhead(random.nextInt(3) == 0 ? Duration.ofHours(8) : Duration.ofSeconds(70));
+            later(world.group()::setTimeBack);
+        }
+    }
+
     private void restart(JobInstance instance) {
         if (stopping.add(instance)) {
-            world.stop(instance, () -> {
+            world.stop(instance, Duration.ofSeconds(random.nextBoolean() ? 2 : 30), () -> {
                 stopping.remove(instance);
                 world.group().after(Duration.ofMillis(random.nextInt(2_000)), () -> start(instance.id()));
             });
@@ -203,8 +253,15 @@ final class JobSeed {
         ledgers.forEach(each -> each.beginAnew(state.jobs().all().get(each.job().id())));
         Duration down = Duration.ofSeconds(state.numbers().latest() == 0 ? 12 : 2);
         downUntil = world.now().plus(down);
-        lastBeginning = downUntil;
-        world.group().after(down, () -> IDS.forEach(this::start));
+        Duration settle = Duration.ofSeconds(isSelfManaged ? random.nextInt(25) : 0);
+        lastBeginning = downUntil.plus(settle);
+        world.group().after(down, () -> {
+            if (isSelfManaged) {
+                world.group().beginGap();
+                world.group().electNobodyFor(settle);
+            }
+            IDS.forEach(this::start);
+        });
     }
 
     private void later(Runnable event) {
@@ -216,29 +273,25 @@ final class JobSeed {
             return;
         }
         JobInstance instance = world.start(id, CLOCK_ERROR.multipliedBy(IDS.indexOf(id) - 1L));
+        Duration startTime = Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(8_000));
         for (JobLedger ledger : ledgers) {
             Job job = ledger.job();
-            boolean followsTheLeader = !isDaily && job.id().equals("poll") && change.equals(CHANGES.get(0));
-            instance.schedule(
-                    followsTheLeader ? job.ownedWhile(instance.leads(Duration.ofMillis(500))) : job,
-                    firing -> work(instance, ledger, firing));
+            if (followsTheLeader && job.id().equals("poll")) {
+                application.schedule(
+                        instance, job.ownedWhile(instance.leads(Duration.ofMillis(500))), ledger, startTime);
+            } else if (id.equals(lacking.get(job.ownership().leadership()))) {
+                application.leaveOut(instance, job);
+            } else {
+                application.schedule(instance, job, ledger, id.equals(neverReady) ? NEVER : startTime);
+            }
         }
-    }
-
-    private Mono<?> work(JobInstance instance, JobLedger ledger, Firing firing) {
-        ledger.begin(instance, firing, world.now());
-        Mono<Long> busy = instance.delay(Duration.ofMillis(random.nextInt(random.nextInt(4) == 0 ? 5_000 : 300)));
-        return (random.nextInt(8) == 0 ? busy.then(Mono.error(new IllegalStateException("planned"))) : busy)
-                .doOnTerminate(() -> ledger.end(firing, false))
-                .doFinally(end -> ledger.end(firing, end == SignalType.CANCEL));
     }
 
     private void calmDown() {
         isCalm = true;
         world.group().calmDown();
-        if (world.now().isBefore(downUntil)) {
-            world.passUntil(downUntil);
-        }
+        application.calmDown();
+        world.passUntil(lastBeginning);
         IDS.forEach(this::start);
         world.running().values().forEach(each -> {
             each.standStill(false);

@@ -3,6 +3,7 @@ package io.reactorraft.coordination;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.reactorraft.coordination.ModelGroup.Program;
+import io.reactorraft.coordination.proto.Kind;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,13 +13,16 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /** Instances with jobs on a {@link ModelGroup}, in virtual time. On one thread. */
 final class JobWorld {
     static {
-        ((Logger) LoggerFactory.getLogger(JobEvents.class)).setLevel(Level.ERROR); // thousands of runs are broken off
+        Stream.of(JobEvents.class, JobRunner.class, RunLock.class) // thousands of runs are broken off
+                .forEach(each -> ((Logger) LoggerFactory.getLogger(each)).setLevel(Level.ERROR));
     }
 
     private final ModelGroup group;
@@ -69,10 +73,21 @@ final class JobWorld {
     }
 
     void stop(JobInstance instance, Runnable then) {
-        instance.stopInOrder(() -> {
+        stop(instance, Duration.ofDays(1), then);
+    }
+
+    void stop(JobInstance instance, Duration patience, Runnable then) {
+        instance.stopInOrder(patience, () -> {
             running.remove(instance.id(), instance);
             then.run();
         });
+    }
+
+    /** The session that holds the lock of this job. */
+    @Nullable
+    OwnerSession holderOfRuns(String job) {
+        HeldNames.Holding held = group.newest().names(Kind.LOCK).get(JobMemory.lockOf(job));
+        return held == null ? null : group.newest().sessions().get(held.owner().session());
     }
 
     List<ByteBuffer> backup() {

@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +35,18 @@ final class ModelGroup {
     private final List<ModelMember> members = new ArrayList<>();
     private final List<Committed<Command>> log = new ArrayList<>();
     private final QueueModel queues = new QueueModel();
+    private final Set<Long> setbacks = new HashSet<>(); // indexes
     private CoordinationState newest = new CoordinationState();
     private @Nullable ModelMember leader;
     private long term = 1;
     private long clockError;
     private long logMillis;
+    private long aheadMillis;
+    private long electsFrom;
+    private @Nullable Long gapBegan;
+    private int version = 2;
+    private int knownVersion = Rules.LATEST_VERSION;
+    private boolean hadWrongClocks;
     private boolean isCalm;
     private boolean isDeserted;
 
@@ -85,8 +95,54 @@ final class ModelGroup {
         clockError = 0;
     }
 
-    Program program() {
-        return program;
+    Result apply(CoordinationState state, Committed<Command> entry) {
+        if (setbacks.contains(entry.index())) {
+            state.timeSetBack(entry.time());
+        }
+        return program.apply(state, entry);
+    }
+
+    /** Of the rules in force. It rises once the leader wants that. */
+    int version() {
+        return version;
+    }
+
+    void allMembersKnow(int latestVersion) {
+        knownVersion = latestVersion;
+    }
+
+    /** The time of the log is ahead until {@link #setTimeBack}. */
+    void runAhead(Duration by) {
+        aheadMillis = by.toMillis();
+    }
+
+    boolean hadWrongClocks() {
+        return hadWrongClocks;
+    }
+
+    boolean isAhead() {
+        return aheadMillis > 0;
+    }
+
+    void setTimeBack() {
+        aheadMillis = 0;
+        logMillis = 0;
+        setbacks.add(log.size() + 1L);
+        append(Commands.beat(0));
+    }
+
+    void electNobodyFor(Duration wait) {
+        electsFrom = now() + wait.toNanos();
+        loseLeader();
+    }
+
+    /** The group manages itself, and its members know that no other group runs from now on. */
+    void beginGap() {
+        gapBegan = now();
+    }
+
+    Optional<Duration> onlyGroupFor() {
+        return Optional.ofNullable(gapBegan).map(began -> Duration.ofNanos(now() - began));
     }
 
     List<Committed<Command>> log() {
@@ -120,12 +176,13 @@ final class ModelGroup {
         }
         List<ModelMember> candidates =
                 members.stream().filter(ModelMember::isInTouch).toList();
-        if (candidates.size() < 2) {
+        if (candidates.size() < 2 || now() < electsFrom) {
             after(Duration.ofMillis(200), this::elect);
             return;
         }
         leader = candidates.get(random.nextInt(candidates.size()));
         clockError = isCalm ? 0 : random.nextInt(-9_000, 9_000);
+        hadWrongClocks |= clockError != 0;
         candidates.forEach(ModelMember::hearOfLeader);
     }
 
@@ -133,9 +190,10 @@ final class ModelGroup {
     void beginAnew(List<ByteBuffer> backup) {
         newest = new CoordinationState();
         newest.restore(Flux.fromIterable(backup)).block();
-        newest.begunAnew(Rules.LATEST_VERSION);
+        newest.begunAnew(version);
         queues.beginAnew();
         log.clear();
+        setbacks.clear();
         logMillis += 20_000; // that takes longer than clocks are wrong
         loseLeader();
     }
@@ -165,13 +223,7 @@ final class ModelGroup {
         if (appended != term && random.nextBoolean()) {
             return; // the next leader did not have it
         }
-        logMillis = Math.max(logMillis, TimeUnit.NANOSECONDS.toMillis(now()) + clockError);
-        Committed<Command> entry =
-                new Committed<>(term, log.size() + 1, BEGIN.plusMillis(logMillis), Rules.LATEST_VERSION, command);
-        log.add(entry);
-        Result result = program.apply(newest, entry);
-        queues.check(command, result, newest);
-        members.forEach(ModelMember::hear);
+        Result result = append(command);
         if (isCalm || !happens(40)) {
             after(delay(), () -> {
                 if (from.isInTouch()) {
@@ -179,6 +231,19 @@ final class ModelGroup {
                 }
             });
         }
+    }
+
+    private Result append(Command command) {
+        if (leader != null) {
+            version = Math.max(version, Math.min(knownVersion, leader.state().wantedVersion()));
+        }
+        logMillis = Math.max(logMillis, TimeUnit.NANOSECONDS.toMillis(now()) + clockError + aheadMillis);
+        Committed<Command> entry = new Committed<>(term, log.size() + 1, BEGIN.plusMillis(logMillis), version, command);
+        log.add(entry);
+        Result result = apply(newest, entry);
+        queues.check(command, result, newest);
+        members.forEach(ModelMember::hear);
+        return result;
     }
 
     Duration delay() {

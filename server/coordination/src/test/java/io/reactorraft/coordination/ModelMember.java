@@ -7,6 +7,7 @@ import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +123,7 @@ final class ModelMember implements Group {
             load();
         }
         while (applied < group.log().size()) {
-            group.program().apply(state, group.log().get(applied++));
+            group.apply(state, group.log().get(applied++));
         }
         List<Read> due = reads.stream().filter(read -> read.index <= applied).toList();
         reads.removeAll(due);
@@ -147,6 +148,11 @@ final class ModelMember implements Group {
     @Override
     public boolean leads() {
         return leads;
+    }
+
+    @Override
+    public Optional<Duration> onlyGroupFor() {
+        return group.onlyGroupFor();
     }
 
     @Override

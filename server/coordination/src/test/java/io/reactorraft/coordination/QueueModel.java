@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Who must have a name after each command, and who waits behind, said in the plainest way: the one who asked first, of those whose session
@@ -48,6 +49,11 @@ final class QueueModel {
                     leaderships.values().forEach(each -> each.removeIf(request -> request.session() == ended));
                 }
             }
+            case FREE -> {
+                if (result.getOutcome() == Outcome.DONE) {
+                    revoke(result.getNumber());
+                }
+            }
             case ACQUIRE -> acquire(command.getAcquire());
             case RELEASE -> release(command.getRelease());
             case BATCH ->
@@ -64,6 +70,14 @@ final class QueueModel {
         }
         compare(locks, state.names(Kind.LOCK), "lock ");
         compare(leaderships, state.names(Kind.LEADERSHIP), "leadership ");
+    }
+
+    /** The session keeps what it holds, and gets nothing more. */
+    private void revoke(long session) {
+        sessions.remove(session);
+        Stream.concat(locks.values().stream(), leaderships.values().stream())
+                .filter(queue -> !queue.isEmpty())
+                .forEach(queue -> queue.subList(1, queue.size()).removeIf(request -> request.session() == session));
     }
 
     private void acquire(Acquire acquire) {
