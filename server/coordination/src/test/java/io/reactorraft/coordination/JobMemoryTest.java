@@ -212,6 +212,33 @@ class JobMemoryTest {
                 .isEqualTo(daysBefore + 60_000);
     }
 
+    @Test
+    void theCommandsOfVersionThreeChangeNothingUnderVersionTwo() {
+        long fence = beginRun(open());
+        JobCommand.Builder failure = finish(fence);
+        failure.getFinishBuilder().setOutcome(RunOutcome.RUN_FAILED);
+        assertThat(isDone(failure)).isTrue();
+        JobBegin.Builder retry = JobBegin.newBuilder().setFence(fence).setCause(JobBegin.Cause.RETRY);
+        JobDefine.Builder rewind = JobDefine.newBuilder().setNext(now);
+        CoordinationState before = state;
+
+        for (JobCommand.Builder command : List.of(
+                JobCommand.newBuilder().setBegin(retry),
+                JobCommand.newBuilder().setRewind(rewind),
+                JobCommand.newBuilder().setForget(true))) {
+            state = RandomLog.restored(before);
+            version = 2;
+            apply(Commands.job(JobCommands.WANT_THIRD_RULES));
+            assertThat(isDone(command.setId(ID).setRevision(job().getRevision())))
+                    .isFalse();
+            assertThat(state.hash()).isEqualTo(before.hash());
+            version = 3;
+            assertThat(isDone(command)).isTrue();
+            assertThat(state.hash()).isNotEqualTo(before.hash());
+            goThroughASnapshot();
+        }
+    }
+
     private void goThroughASnapshot() {
         long hash = state.hash();
         state = RandomLog.restored(state);
