@@ -71,7 +71,7 @@ final class Namespace {
             case LIST ->
                 named.getListBuilder()
                         .setPrefix(prefix + query.getList().getPrefix()); // the server strips it from the list
-            case SESSION, SUBJECT_NOT_SET -> {}
+            case SESSION, FREED, SUBJECT_NOT_SET -> {}
             default -> throw new AssertionError("a client does not ask for " + query.getSubjectCase());
         }
         return named.build();

@@ -288,6 +288,7 @@ final class CoordinationState implements ServedState {
             return refused(Reason.OVER, host.rules);
         }
         session.revoke();
+        jobs.freed().add(free.getFence());
         locks.stopWaiting(session.id());
         leaderships.stopWaiting(session.id());
         return done(session.id());

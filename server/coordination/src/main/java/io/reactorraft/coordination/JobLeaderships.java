@@ -27,6 +27,11 @@ final class JobLeaderships {
     /** After a move, so that the group has applied it before the next is considered. */
     private static final Duration MOVE_PAUSE = Duration.ofMillis(250);
 
+    /** With so many leaderships, one move too many does no harm, and the long pause would add up to minutes. */
+    private static final int MANY = 64;
+
+    private static final Duration SHORT_PAUSE = Duration.ofMillis(10);
+
     /** Between looks at a leadership that should move, and that other work holds. */
     private static final Duration LOOK_PAUSE = Duration.ofSeconds(5);
 
@@ -195,7 +200,7 @@ final class JobLeaderships {
             standing.candidate.stepAside(MOVE_PAUSE);
         }
         standing.holdBack(false);
-        thread.after(MOVE_PAUSE, () -> {
+        thread.after(leaves && unwatched.size() > MANY ? SHORT_PAUSE : MOVE_PAUSE, () -> {
             moves = false;
             spread();
         });

@@ -40,6 +40,7 @@ final class JobMemory {
     static final Duration LONGEST_SETBACK = Duration.ofDays(1);
 
     private final Host host;
+    private final FreedLocks freed = new FreedLocks();
     private final NavigableMap<String, StoredJob> jobs = new TreeMap<>();
     private final Map<Long, String> openRuns = new HashMap<>(); // by fence
     private long earliestSeen =
@@ -70,6 +71,10 @@ final class JobMemory {
     /** The lock that a run holds. The id comes first, so that a client's namespace fits both. */
     static String lockOf(String job) {
         return job + " (run)";
+    }
+
+    FreedLocks freed() {
+        return freed;
     }
 
     /** By id. */

@@ -16,6 +16,7 @@ final class JobPast {
 
     private final Backend backend;
     private final JobClock age;
+    private final long cameByOwnClock;
     private @Nullable StoredJob earlier;
     private String earlierMembership = "";
     private boolean sawNoMemory;
@@ -24,6 +25,7 @@ final class JobPast {
 
     JobPast(Backend backend, Workers workers) {
         this.backend = backend;
+        this.cameByOwnClock = workers.signals().now(TimeUnit.MILLISECONDS);
         this.age = JobClock.told(workers, 0);
     }
 
@@ -53,9 +55,12 @@ final class JobPast {
         return plan.create(from, now - from <= PROMPT_MILLIS ? from : now, null);
     }
 
-    /** When this instance got the job, by the time of the log. It errs on the late side. */
+    /** When this instance got the job, by the time of the log. The entry got its time between the command and the answer. */
     private long cameAt(JobLink.Reply reply) {
-        return reply.clock().toldMillis() - TimeUnit.NANOSECONDS.toMillis(reply.sentAtNanos() - age.toldAtNanos());
+        JobClock log = reply.clock();
+        long earliest = log.toldMillis() - TimeUnit.NANOSECONDS.toMillis(log.toldAtNanos() - age.toldAtNanos());
+        long latest = log.toldMillis() - TimeUnit.NANOSECONDS.toMillis(reply.sentAtNanos() - age.toldAtNanos());
+        return Math.max(earliest, Math.min(latest, cameByOwnClock));
     }
 
     /** Null, unless an instance that came later has made the job, and has left firings out. */

@@ -157,7 +157,8 @@ final class JobPlan {
         if (interval == null) {
             return known.getSettled() == 0 && known.getSince() > now + AHEAD_MILLIS;
         }
-        return known.getNext() - AHEAD_MILLIS > latestNext(known, now);
+        // A job that has never fired here may have kept its next firing from a lost group.
+        return known.getNext() - AHEAD_MILLIS > Math.max(latestNext(known, now), after(now));
     }
 
     /** Whether the coming firings would be passed over, because the job was resumed or its memory began while a clock was ahead. */

@@ -3,6 +3,8 @@ package io.reactorraft.coordination;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.proto.Answer;
+import io.reactorraft.coordination.proto.Query;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.SessionNews;
 import java.time.Duration;
@@ -12,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -168,9 +169,17 @@ final class Owner implements SessionKeeper.Listener {
         return claim.state() == Claim.State.HELD && keeper.isTrusted(claim.session());
     }
 
-    /** For a lost claim: how long its session may still last, if an operator has ended the session. On any thread. */
-    Optional<Duration> graceIfFreed(Claim claim) {
-        return keeper.wasTakenAway(claim.session()) ? Optional.of(keeper.remainder()) : Optional.empty();
+    /** For a lost claim: how long its session may still last, if an operator has freed this very lock. Never fails. On any thread. */
+    Mono<Duration> graceIfFreed(Claim claim) {
+        Grant grant = claim.grant();
+        if (grant == null || !keeper.wasTakenAway(claim.session())) {
+            return Mono.empty();
+        }
+        return backend.ask(Query.newBuilder().setFreed(grant.fence()).build(), Consistency.LINEARIZABLE)
+                .map(Answer::getFreed)
+                .onErrorResume(error -> Mono.just(error instanceof RaftException.Rejected)) // as servers of 0.4 answer
+                .filter(isFreed -> isFreed)
+                .map(isFreed -> keeper.remainder());
     }
 
     /** The error for work that has begun under a claim which this process no longer {@link #holds}. On any thread. */

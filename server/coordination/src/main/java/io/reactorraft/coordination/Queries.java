@@ -65,6 +65,8 @@ final class Queries {
             case SURPLUS ->
                 answer.setSurplus(state.names(Kind.LEADERSHIP).isSurplus(query.getSurplus()))
                         .build();
+            case FREED ->
+                answer.setFreed(state.jobs().freed().has(query.getFreed())).build();
             case LIST -> list(state, query.getList());
             case SUBJECT_NOT_SET -> answer.build();
         };

@@ -2,7 +2,6 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -32,15 +31,13 @@ record RunLock(String job, Owner owner, Workers workers) {
     }
 
     private Mono<Void> freed(Claim lost) {
-        Optional<Duration> grace = owner.graceIfFreed(lost);
-        if (grace.isPresent()) {
-            return Mono.delay(grace.get(), workers.owner())
-                    .doOnNext(
-                            over -> LOG.warn("The job '{}' goes on beside a run that was freed and has not ended", job))
-                    .then();
-        }
-        return Mono.delay(CANCEL_TIME, workers.owner())
+        Mono<Void> lockAgain = Mono.delay(CANCEL_TIME, workers.owner())
                 .then(Mono.using(this::ask, RunLock::lost, owner::release))
                 .flatMap(this::freed);
+        return owner.graceIfFreed(lost)
+                .flatMap(grace -> Mono.delay(grace, workers.owner()))
+                .doOnNext(over -> LOG.warn("The job '{}' goes on beside a run that was freed and has not ended", job))
+                .switchIfEmpty(lockAgain.cast(Long.class))
+                .then();
     }
 }

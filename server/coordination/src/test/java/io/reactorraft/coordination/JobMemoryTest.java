@@ -239,6 +239,19 @@ class JobMemoryTest {
         }
     }
 
+    @Test
+    void aFixedDelayThatKeepsItsNextFiringFromALostGroupIsNotBroughtForward() {
+        Schedule daily = Schedule.fixedDelay(Duration.ofDays(1), Duration.ZERO);
+        JobPlan plan = new JobPlan(Job.of(ID, daily));
+        StoredJob earlier = StoredJob.newBuilder()
+                .setSchedule(daily.description())
+                .setNext(now + Duration.ofHours(23).toMillis())
+                .build();
+        assertThat(isDone(plan.create(now, now, earlier).setId(ID))).isTrue();
+        assertThat(plan.next(job(), new JobPlan.Moment(now, true, OptionalLong.empty())))
+                .isNull();
+    }
+
     private void goThroughASnapshot() {
         long hash = state.hash();
         state = RandomLog.restored(state);

@@ -1,6 +1,5 @@
 package io.reactorraft.spring.boot.jobs;
 
-import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -35,6 +34,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -72,7 +72,8 @@ final class Pods implements AfterEachCallback {
         RaftJobsActuatorAutoConfiguration.class,
         RaftDisabledAutoConfiguration.class,
         PropertyPlaceholderAutoConfiguration.class,
-        LifecycleAutoConfiguration.class, TaskSchedulingAutoConfiguration.class
+        LifecycleAutoConfiguration.class,
+        TaskSchedulingAutoConfiguration.class
     })
     static class Application {
         @ConditionalOnProperty(name = "scheduling", matchIfMissing = true)

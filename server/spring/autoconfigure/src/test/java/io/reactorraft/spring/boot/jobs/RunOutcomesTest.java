@@ -4,6 +4,7 @@ import static io.reactorraft.spring.boot.jobs.Pods.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.CurrentFiring;
@@ -206,6 +207,26 @@ class RunOutcomesTest {
 
         hang.release();
         await("the thread is back", () -> calls.lastIndexOf("scheduling-1") > 0);
+    }
+
+    @Test
+    void freeingAnotherLockOfTheInstanceLetsNoRunBeginBesideTheOpenOne() {
+        Pod pod = pods.start(Pods.ALONE, new Night(Habit.THROWS), "reactor-raft.coordination.session-time=3s");
+        await("the run", () -> !calls.isEmpty());
+        pod.bean(Coordination.class)
+                .lock("stock")
+                .hold(pod.admin().freeLock("stock"))
+                .onErrorComplete()
+                .block();
+
+        pod.job("night.export", job -> job.lastRun() != null);
+        assertThat(pod.admin().locks().blockOptional().orElseThrow().items())
+                .extracting("name")
+                .containsExactly("night.export (run)");
+        assertThat(calls).containsExactly("export 1");
+        hang.release();
+        await("the repeat", () -> calls.contains("export 2"));
+        assertThat(pods.warnings()).noneMatch(each -> each.contains("was freed"));
     }
 
     @Test
