@@ -10,8 +10,9 @@ import reactor.core.publisher.FluxSink;
 /** Subscribers by what they follow, so that an event costs nothing for those of other topics. Thread-safe. */
 final class Topics<K, T> {
     private final Map<K, Map<Long, FluxSink<T>>> subscribers = new ConcurrentHashMap<>();
-    private final AtomicLong count =
-            new AtomicLong(); // gives subscribers an order, so that a simulation can be repeated
+
+    /** Gives subscribers an order, so that a simulation can be repeated. */
+    private final AtomicLong count = new AtomicLong();
 
     /** Answers what removes the subscriber again. */
     Runnable add(K topic, FluxSink<T> sink) {
