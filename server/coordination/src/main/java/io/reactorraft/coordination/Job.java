@@ -237,7 +237,9 @@ public final class Job {
         return fields().hashCode();
     }
 
+    /** The group knows a calendar by its description, too. */
     private List<Object> fields() {
-        return List.of(id, schedule, ownership, hooks, times, attempts);
+        return List.of(
+                id, schedule.isInterval() ? schedule : schedule.description(), ownership, hooks, times, attempts);
     }
 }

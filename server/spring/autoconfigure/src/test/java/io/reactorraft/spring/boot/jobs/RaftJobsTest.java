@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.reactorraft.coordination.Firing;
+import io.reactorraft.coordination.Job;
+import io.reactorraft.coordination.Schedule;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.CurrentFiring;
 import io.reactorraft.spring.boot.RaftJobs;
@@ -19,8 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Jobs that are made at run time. */
 class RaftJobsTest {
@@ -106,5 +110,58 @@ class RaftJobsTest {
         assertThatThrownBy(() -> jobs.schedule("a", "0 3 * * *", () -> {})).hasMessageContaining("6 fields");
         assertThatThrownBy(() -> jobs.schedule("taken", OFTEN, () -> {})).hasMessageContaining("the same id 'taken'");
         assertThat(jobs.ids()).containsOnly("a");
+    }
+
+    @Test
+    void aPublisherWhoseThreadOutlastsItsTimeoutKeepsTheRunOpen() {
+        Pod pod = pods.start(Pods.ALONE);
+        Semaphore hang = new Semaphore(0);
+        RaftJobs jobs = pod.bean(RaftJobs.class);
+        jobs.schedule(
+                Job.of("a", Schedule.fixedRate(OFTEN, Duration.ZERO)).timeout(Duration.ofMillis(500)),
+                Mono.fromRunnable(() -> {
+                            calls.add("run");
+                            hang.acquireUninterruptibly();
+                        })
+                        .subscribeOn(Schedulers.boundedElastic()));
+        await("the report", () -> pods.warnings().stream().anyMatch(each -> each.contains("exceeded its timeout")));
+        jobs.schedule("clock", OFTEN, () -> {});
+        pod.job("clock", job -> job.counts().succeeded() > 3);
+        List<String> before = List.copyOf(calls);
+        hang.release(10_000);
+        assertThat(before).hasSize(1);
+        pod.job("a", job -> job.counts().failed() > 0 && job.counts().succeeded() > 0);
+    }
+
+    @Test
+    void aStoppedBeanRunsNothingAndItsCleanUpLeavesTheMemory() {
+        Pod pod = pods.start("reactor-raft.enabled=false");
+        RaftJobs jobs = pod.bean(RaftJobs.class);
+        for (String id : List.of("kept", "removed")) {
+            jobs.schedule(id, OFTEN, () -> {});
+            pod.job(id, job -> job.lastRun() != null);
+        }
+        ((SmartLifecycle) jobs).stop();
+        jobs.remove("removed");
+        long runs = pod.job("kept", job -> Instant.now().minusSeconds(1).isAfter(job.nextFiring()))
+                .counts()
+                .succeeded();
+        ((SmartLifecycle) jobs).start();
+        pod.job("kept", job -> job.counts().succeeded() > runs);
+        assertThat(pod.jobs()).containsKey("removed");
+    }
+
+    @Test
+    void aJobWhoseScheduleThrowsCanBeCorrected() {
+        RaftJobs jobs = pods.start("reactor-raft.enabled=false").bean(RaftJobs.class);
+        jobs.schedule(Job.of("a", Schedule.of("stuck", after -> after)), () -> {});
+        await(
+                "the long pause",
+                () -> pods.warnings().stream()
+                                .filter(each -> each.contains("cannot schedule"))
+                                .count()
+                        == 2);
+        jobs.schedule("a", OFTEN, () -> calls.add("run"));
+        await("a run", () -> !calls.isEmpty());
     }
 }

@@ -57,8 +57,8 @@ public final class RunningJobs {
                     "a @Scheduled method and a job of RaftJobs have the same id '" + job.id() + "'");
         }
         Running running = new Running(new AtomicBoolean(), Sinks.empty());
-        latest.put(job.id(), running);
         listeners.forEach(listener -> listener.started(job));
+        latest.put(job.id(), running);
         end.doOnSuccess(now -> running.isEnding.set(true)).subscribe();
         Job complete = job.inTurns(() -> new ThreadTurn(place)).until(end);
         (before == null ? Mono.empty() : before.ended.asMono().publishOn(Schedulers.parallel()))
@@ -66,12 +66,8 @@ public final class RunningJobs {
                 .filter(yes -> !running.isEnding.get())
                 .flatMapMany(yes -> group.schedule(complete, firing -> ThreadTurn.run(firing, work.get())))
                 .doOnNext(event -> listeners.forEach(listener -> listener.happened(event)))
-                .retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_PAUSE)
-                        .maxBackoff(LONGEST_PAUSE)
-                        .doBeforeRetry(retry -> LOG.warn(
-                                "This instance cannot schedule the job '{}', and tries again: {}",
-                                job.id(),
-                                retry.failure().toString())))
+                .retryWhen(Retry.from(failures -> failures.concatMap(
+                        failure -> pause(job, failure).takeUntilOther(end).thenReturn(true))))
                 .doOnTerminate(() -> forget(job, running))
                 .doFinally(signal -> running.ended.tryEmitEmpty())
                 .subscribe();
@@ -82,5 +78,13 @@ public final class RunningJobs {
         if (latest.remove(job.id(), running)) {
             listeners.forEach(listener -> listener.ended(job));
         }
+    }
+
+    private static Mono<Long> pause(Job job, Retry.RetrySignal retry) {
+        LOG.warn(
+                "This instance cannot schedule the job '{}', and tries again: {}",
+                job.id(),
+                retry.failure().toString());
+        return Mono.delay(retry.totalRetries() == 0 ? FIRST_PAUSE : LONGEST_PAUSE);
     }
 }

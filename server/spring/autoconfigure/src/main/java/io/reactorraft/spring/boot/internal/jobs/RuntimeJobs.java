@@ -21,15 +21,17 @@ import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.util.context.Context;
 
 /** Gives each job a leadership of its own, and a thread of a pool that only these jobs use. Thread-safe. */
-public final class RuntimeJobs implements RaftJobs, DisposableBean {
+public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBean {
     /** As many as a group remembers. */
     static final int MAX_JOBS = 10_000;
 
@@ -38,10 +40,14 @@ public final class RuntimeJobs implements RaftJobs, DisposableBean {
 
     private final RunningJobs running;
     private final @Nullable LeaderGuards guards;
-    private final Mono<Boolean> ready;
+    private final Flux<Boolean> ready;
+    private final ThreadPoolExecutor pool;
+    private final Sinks.Many<Boolean> started = Sinks.many().replay().latestOrDefault(true);
     private final ThreadTurn.Place place;
     private final Map<String, Made> byId = new HashMap<>();
     private final Map<String, Disposable> forgetting = new ConcurrentHashMap<>();
+
+    private volatile boolean isStarted = true;
 
     private record Made(Job job, AtomicReference<JobWork> work, Sinks.Empty<Void> end, Mono<Void> ended) {}
 
@@ -58,16 +64,19 @@ public final class RuntimeJobs implements RaftJobs, DisposableBean {
             BooleanSupplier shutsDown) {
         this.running = running;
         this.guards = guards;
-        this.ready = ready.thenReturn(true);
+        this.ready = ready.thenMany(started.asFlux());
         CustomizableThreadFactory factory = new CustomizableThreadFactory("raft-job-");
         factory.setDaemon(true);
         // The queue has one task for each job at most.
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+        this.pool = new ThreadPoolExecutor(
                 threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         pool.allowCoreThreadTimeOut(true);
         LeaderCalls calls = guards == null ? new LeaderCalls() : guards.ofRuntimeJobs();
-        OwnThreads.after(calls.overdue())
-                .doFinally(signal -> pool.shutdownNow())
+        // A job that closes the context must not interrupt its own shutdown.
+        calls.overdue()
+                .then(Mono.defer(() -> calls.isInside(Context.empty())
+                        ? Mono.empty()
+                        : OwnThreads.after(Mono.empty().hide()).doOnSuccess(now -> pool.shutdownNow())))
                 .subscribe();
         this.place = new ThreadTurn.Place(
                 new JobThreads(task -> {
@@ -76,7 +85,7 @@ public final class RuntimeJobs implements RaftJobs, DisposableBean {
                 calls,
                 new Interruptions(shutsDown, pool::isShutdown),
                 null,
-                () -> true);
+                this::isRunning);
     }
 
     @Override
@@ -132,9 +141,11 @@ public final class RuntimeJobs implements RaftJobs, DisposableBean {
             return false;
         }
         made.end.tryEmitEmpty();
-        if (made.job
-                .ownedBy(id)
-                .equals(made.job)) { // only its own leadership shows whether another instance has the job
+        // Only its own leadership shows whether another instance has the job. A clean-up at a shutdown does not mean
+        // the job's end.
+        if (made.job.ownedBy(id).equals(made.job)
+                && isStarted
+                && !place.interruptions().shutsDown().getAsBoolean()) {
             forgetAfterItsEnd(id, made);
         }
         return true;
@@ -179,5 +190,34 @@ public final class RuntimeJobs implements RaftJobs, DisposableBean {
     public void destroy() {
         place.calls().close();
         place.calls().cancelPublishers();
+        pool.shutdownNow();
+    }
+
+    @Override
+    public synchronized void start() {
+        isStarted = true;
+        started.tryEmitNext(true);
+    }
+
+    /** Spring 7 also stops the contexts of tests while it does not use them. */
+    @Override
+    public synchronized void stop() {
+        isStarted = false;
+        started.tryEmitNext(false);
+    }
+
+    /** With a node or a client, their shutdown waits for the runs. */
+    @Override
+    public void stop(Runnable callback) {
+        stop();
+        boolean waits = guards == null && !place.calls().isInside(Context.empty());
+        (waits ? place.calls().idle() : Mono.empty())
+                .doFinally(signal -> callback.run())
+                .subscribe();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isStarted;
     }
 }

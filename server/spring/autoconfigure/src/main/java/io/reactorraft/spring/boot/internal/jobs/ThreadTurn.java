@@ -2,9 +2,9 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobTurn;
-import io.reactorraft.spring.boot.internal.runs.FatalErrors;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import io.reactorraft.spring.boot.internal.runs.JobThreads;
+import io.reactorraft.spring.boot.internal.runs.ReactorTasks;
 import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -42,6 +42,8 @@ final class ThreadTurn implements JobTurn {
     private final CompletableFuture<Void> threadIsBack = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Disposable.Swap subscription = Disposables.swap();
+    private final CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
+    private final ReactorTasks tasks = new ReactorTasks(this::failFatally);
     private @Nullable Thread worker; // while it is in the work
     private boolean isCounted;
     private boolean isCancelled;
@@ -108,7 +110,7 @@ final class ThreadTurn implements JobTurn {
             return;
         }
         ClaimedRun run = new ClaimedRun(firing, place.method, place.calls);
-        CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
+
         var unused = outcome.thenAcceptBoth(
                 threadIsBack, (error, back) -> error.ifPresentOrElse(sink::error, sink::success));
         try {
@@ -116,7 +118,7 @@ final class ThreadTurn implements JobTurn {
                 run.call(Executors.callable(blocking.task()));
                 outcome.complete(ofMethod(null));
             } else if (work instanceof JobWork.Reactive reactive) {
-                subscribe(run, reactive.publisher(), outcome);
+                subscribe(run, reactive.publisher());
             }
         } catch (Throwable thrown) {
             outcome.complete(ofMethod(thrown));
@@ -126,24 +128,24 @@ final class ThreadTurn implements JobTurn {
         }
     }
 
-    private void subscribe(ClaimedRun run, Publisher<?> publisher, CompletableFuture<Optional<Throwable>> outcome) {
-        FatalErrors fatal = new FatalErrors(error -> {
-            try {
-                subscription.dispose();
-            } finally {
-                outcome.complete(Optional.of(error));
-            }
-        });
-        var unused = ended.thenRun(fatal::end);
+    private void failFatally(Throwable error) {
+        try {
+            subscription.dispose();
+        } finally {
+            outcome.complete(Optional.of(error));
+        }
+    }
+
+    private void subscribe(ClaimedRun run, Publisher<?> publisher) {
         Mono<Void> work = JobWork.within(
                         all -> all.takeUntilOther(OwnThreads.after(place.calls.overdue())),
                         ThreadFiring.within(run.firing(), publisher))
                 .doOnSubscribe(source -> subscription.update(source::cancel))
                 .contextWrite(Context.of(LeaderCalls.class, true, ClaimedRun.class, run));
-        fatal.run(() -> work.subscribe(
+        tasks.run(() -> work.subscribe(
                 nothing -> {},
                 error -> outcome.complete(Optional.of(orBrokenOff(error))),
-                () -> outcome.complete(Optional.empty())));
+                () -> outcome.complete(ofMethod(null))));
     }
 
     private Optional<Throwable> ofMethod(@Nullable Throwable thrown) {
@@ -194,8 +196,10 @@ final class ThreadTurn implements JobTurn {
     private void cancel() {
         Thread inWork = forbid();
         subscription.dispose();
-        if (inWork != null && !inWork.equals(Thread.currentThread()) && !Schedulers.isInNonBlockingThread()) {
-            CompletableFuture.anyOf(threadIsBack, ended).join();
+        if (!Thread.currentThread().equals(inWork) && !Schedulers.isInNonBlockingThread()) {
+            CompletableFuture<Void> others = tasks.othersEnded();
+            CompletableFuture.anyOf(inWork == null ? others : CompletableFuture.allOf(others, threadIsBack), ended)
+                    .join();
         }
     }
 
@@ -206,6 +210,7 @@ final class ThreadTurn implements JobTurn {
         }
         place.threads.withdraw(entry);
         afterClaim.complete(() -> {});
+        tasks.end();
         ended.complete(null);
         if (isCounted()) {
             place.calls.end();
