@@ -258,6 +258,18 @@ class JobTest {
         assertThat(all.getNow(0L)).isBetween((long) Jobs.MAX_EVENTS, Jobs.MAX_EVENTS + 3L);
     }
 
+    @Test
+    void jobsThatComeAMomentBeforeTheirFiringRunItThoughTheirCommandsWait() {
+        int jobs = 2 * JobCommands.MAX_IN_FLIGHT;
+        world.passUntil(at(0).minusMillis(3));
+        for (int i = 0; i < jobs; i++) {
+            operator.schedule(Job.of("job" + i, EACH_MINUTE), firing -> Mono.fromRunnable(() -> firings.add(firing)));
+        }
+        world.passUntil(at(10));
+
+        assertThat(times()).hasSize(jobs).containsOnly(at(0));
+    }
+
     private JobInstance startMajority() {
         world.start("idle", Duration.ZERO);
         return world.start("operator", Duration.ZERO);
