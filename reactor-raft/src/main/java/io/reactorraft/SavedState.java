@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.spi.RaftSchedulers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,7 +11,6 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Reads a file of {@link DiscoveryStatus#savedStates}, for {@link StateMachine#restore} of a new state machine or for {@link
@@ -39,7 +39,7 @@ public final class SavedState {
                         zip -> Flux.fromIterable(entries(zip, folder))
                                 .concatMap(entry -> Mono.fromCallable(() -> bytes(zip, entry)), 0),
                         SavedState::close)
-                .subscribeOn(Schedulers.boundedElastic());
+                .subscribeOn(RaftSchedulers.blocking());
     }
 
     private static List<? extends ZipEntry> entries(ZipFile zip, String folder) {

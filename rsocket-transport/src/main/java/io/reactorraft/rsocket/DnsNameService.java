@@ -6,6 +6,7 @@ import io.netty.util.NetUtil;
 import io.reactorraft.rsocket.internal.network.DnsQueries;
 import io.reactorraft.rsocket.internal.network.SearchDomains;
 import io.reactorraft.spi.NameService;
+import io.reactorraft.spi.RaftSchedulers;
 import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Finds all addresses of a name in the hosts file, else in DNS. The resolver of the JDK would add its 30 s of cache to the age of each
@@ -63,7 +63,7 @@ public final class DnsNameService implements NameService {
                                         .toList()))
                 .map(found ->
                         found.stream().map(NetUtil::toAddressString).distinct().toList())
-                .subscribeOn(Schedulers.boundedElastic());
+                .subscribeOn(RaftSchedulers.blocking());
     }
 
     /** A container whose host name is the service's name finds only itself in its hosts file, and would bootstrap a group of its own. */

@@ -13,6 +13,7 @@ import io.reactorraft.rsocket.internal.frames.QuietlyClosing;
 import io.reactorraft.rsocket.internal.network.FileHandles;
 import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.rsocket.internal.network.OwnName;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import io.rsocket.core.RSocketServer;
 import java.io.IOException;
@@ -34,7 +35,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.netty.ChannelBindException;
 import reactor.netty.Connection;
 import reactor.netty.DisposableServer;
@@ -96,7 +96,7 @@ final class Listener {
         Mono<String> refused = Mono.error(refusal(listenAddress, error));
         return error instanceof ChannelBindException && error.getCause() == null
                 ? Mono.fromRunnable(() -> probe(listenAddress))
-                        .subscribeOn(Schedulers.boundedElastic())
+                        .subscribeOn(RaftSchedulers.blocking())
                         .then(refused)
                 : refused;
     }

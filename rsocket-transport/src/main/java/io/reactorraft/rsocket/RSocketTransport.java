@@ -9,6 +9,7 @@ import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.rsocket.internal.frames.Lane;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Transport;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -26,7 +27,6 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Peers over RSocket on TCP: each member dials every other one and sends on its own connection, so that there is one
@@ -87,7 +87,7 @@ public final class RSocketTransport implements Transport {
         }
         if (latest == null || !latest.listenAddress.equals(listenAddress)) {
             Mono<Void> result = Mono.<Void>fromRunnable(() -> Listener.probe(listenAddress))
-                    .subscribeOn(Schedulers.boundedElastic())
+                    .subscribeOn(RaftSchedulers.blocking())
                     .doOnError(taken -> forgetProbe())
                     .cache();
             latest = new Probe(listenAddress, result);

@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.spi.RaftSchedulers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Something that is made of files, and made anew when they change. Where the new files cannot be used, what was made before stays
@@ -59,7 +59,7 @@ public final class Reloaded<T> {
     public Reloaded(Source<T> source) {
         this.source = source;
         first = Mono.fromCallable(() -> use(source.version(), source.make()))
-                .subscribeOn(Schedulers.boundedElastic())
+                .subscribeOn(RaftSchedulers.blocking())
                 .cache();
     }
 
@@ -89,7 +89,7 @@ public final class Reloaded<T> {
 
     /** Looks for changed files every second, until disposed of. */
     public Disposable watch() {
-        return Flux.interval(LOOK_EVERY, Schedulers.boundedElastic())
+        return Flux.interval(LOOK_EVERY, RaftSchedulers.blocking())
                 .onBackpressureDrop()
                 .subscribe(
                         tick -> look(), error -> LOG.warn("{} is no longer read again: {}", source, error.toString()));

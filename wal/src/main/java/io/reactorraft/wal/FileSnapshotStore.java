@@ -2,6 +2,7 @@ package io.reactorraft.wal;
 
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.wal.internal.files.Disk;
@@ -108,7 +109,7 @@ public final class FileSnapshotStore implements SnapshotStore {
                 .onErrorMap(FileSystemException.class, failed -> unreadable(directory, failed))
                 .cache();
         Mono<Void> end = executor.end()
-                .timeout(config.maxWait())
+                .timeout(config.maxWait(), RaftSchedulers.timers())
                 .doOnTerminate(shelf::close)
                 .cache(); // goes on where nobody waits for it any more
         opened = new Opened(directory, shelf, thread, done, end);
@@ -177,7 +178,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     }
 
     private Mono<SnapshotMetadata> write(Opened store, SnapshotWriter writer, Flux<ByteBuffer> content) {
-        return content.timeout(config.maxWait(), Mono.error(this::stoodStill))
+        return content.timeout(config.maxWait(), Mono.error(this::stoodStill), RaftSchedulers.timers())
                 .publishOn(store.thread, BUFFERS_IN_FLIGHT)
                 .concatMap(buffer -> {
                     try {
@@ -187,7 +188,9 @@ public final class FileSnapshotStore implements SnapshotStore {
                         throw Exceptions.propagate(failed);
                     }
                     Duration rest = writer.rest();
-                    return rest.isZero() ? Mono.empty() : Mono.delay(rest).publishOn(store.thread);
+                    return rest.isZero()
+                            ? Mono.empty()
+                            : Mono.delay(rest, RaftSchedulers.timers()).publishOn(store.thread);
                 })
                 .then(run(store.thread, () -> {
                     checkOpen();
@@ -232,7 +235,7 @@ public final class FileSnapshotStore implements SnapshotStore {
                     }
                     return begun.get();
                 })
-                .repeatWhenEmpty(again -> again.concatMap(attempt -> Mono.delay(AGAIN)));
+                .repeatWhenEmpty(again -> again.concatMap(attempt -> Mono.delay(AGAIN, RaftSchedulers.timers())));
         Mono<Void> aborted = cleanUp(store, () -> {
             isAborted.set(true);
             S file = begun.get();

@@ -2,6 +2,7 @@ package io.reactorraft.internal.apply;
 
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.internal.threads.TaskWorker;
+import io.reactorraft.spi.RaftSchedulers;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Brings a snapshot to the state machine on the apply thread. A state machine may block that thread until it has read the snapshot. Then
@@ -28,7 +28,7 @@ public final class SnapshotDelivery implements Scheduler {
     private @Nullable Runnable leftWaiting; // at the last look, while the apply thread waited, too
 
     public SnapshotDelivery(SerialQueue applyThread) {
-        this(applyThread, Schedulers.boundedElastic());
+        this(applyThread, RaftSchedulers.blocking());
     }
 
     SnapshotDelivery(SerialQueue applyThread, Scheduler others) {

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.discovery;
 
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -8,7 +9,6 @@ import java.net.UnknownHostException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** Finds the listed address that a network interface of this machine has. */
 final class LocalAddress {
@@ -21,7 +21,7 @@ final class LocalAddress {
      * @param listen tells instances on one machine apart; null: not said
      */
     static Mono<String> among(List<String> listed, @Nullable String listen) {
-        return Mono.fromCallable(() -> find(listed, listen)).subscribeOn(Schedulers.boundedElastic());
+        return Mono.fromCallable(() -> find(listed, listen)).subscribeOn(RaftSchedulers.blocking());
     }
 
     private static @Nullable String find(List<String> listed, @Nullable String listen) {

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.discovery;
 
+import io.reactorraft.spi.RaftSchedulers;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** Writes a state in the format that {@code SavedState} reads. One step at a time, on Reactor's threads for blocking work. */
 final class StateArchive {
@@ -33,7 +33,7 @@ final class StateArchive {
     /** Emits the new file once it is durable. A file that is not whole is removed. */
     static Mono<Path> write(Path directory, String prefix, SortedMap<String, Flux<ByteBuffer>> states) {
         return Mono.usingWhen(
-                Mono.fromCallable(() -> new StateArchive(directory, prefix)).subscribeOn(Schedulers.boundedElastic()),
+                Mono.fromCallable(() -> new StateArchive(directory, prefix)).subscribeOn(RaftSchedulers.blocking()),
                 archive -> Flux.fromIterable(states.entrySet())
                         .concatMap(state -> archive.add(state.getKey(), state.getValue()))
                         .then(step(archive::finish))
@@ -81,6 +81,6 @@ final class StateArchive {
                     step.run();
                     return null;
                 })
-                .subscribeOn(Schedulers.boundedElastic());
+                .subscribeOn(RaftSchedulers.blocking());
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.discovery;
 
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +27,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Keeps the files of an instance below one directory:
@@ -74,7 +74,7 @@ public final class TemporaryDirectories implements Workspace {
                                 "cannot make a temporary directory in " + parent + " (" + error
                                         + "): mount a writable volume there, such as an emptyDir, or set another data directory",
                                 error))
-                .subscribeOn(Schedulers.boundedElastic());
+                .subscribeOn(RaftSchedulers.blocking());
     }
 
     private Path createNow(String id) throws IOException {
@@ -140,7 +140,7 @@ public final class TemporaryDirectories implements Workspace {
                     delete(directory);
                     return null;
                 })
-                .subscribeOn(Schedulers.boundedElastic());
+                .subscribeOn(RaftSchedulers.blocking());
     }
 
     private static void delete(Path directory) throws IOException {

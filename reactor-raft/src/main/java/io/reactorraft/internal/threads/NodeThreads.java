@@ -2,6 +2,7 @@ package io.reactorraft.internal.threads;
 
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.Transport;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
@@ -10,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Everything about a node that is not deterministic: its threads, its clocks and its seed. A simulation passes virtual
@@ -41,7 +41,7 @@ public record NodeThreads(
         Scheduler apply;
         Scheduler tell;
         if (signals == null && !needsOneThread && NodeCrew.isSupported()) {
-            NodeCrew crew = new NodeCrew("raft-work-" + id, Schedulers.parallel());
+            NodeCrew crew = new NodeCrew("raft-work-" + id, RaftSchedulers.timers());
             apply = crew.duty(true);
             tell = crew.duty(false);
         } else {
@@ -53,7 +53,7 @@ public record NodeThreads(
                 loop,
                 apply,
                 tell,
-                Schedulers.parallel(),
+                RaftSchedulers.timers(),
                 signals == null ? Disposables.composite(loop, apply, tell) : Disposables.composite(loop, apply),
                 InstantSource.system(),
                 System::nanoTime,

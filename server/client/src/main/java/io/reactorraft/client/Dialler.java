@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.resolver.NoopAddressResolverGroup;
 import io.reactorraft.rsocket.CertificateNames;
+import io.reactorraft.spi.RaftSchedulers;
 import io.rsocket.DuplexConnection;
 import io.rsocket.core.RSocketConnector;
 import io.rsocket.metadata.WellKnownMimeType;
@@ -62,7 +63,7 @@ final class Dialler implements Network {
                     loadNetty();
                     return InetAddress.getAllByName(address.host());
                 })
-                .subscribeOn(Schedulers.boundedElastic())
+                .subscribeOn(RaftSchedulers.blocking())
                 .onErrorMap(error -> Failure.unreachable("the host cannot be looked up: " + error.getMessage()))
                 .flatMapMany(Flux::fromArray)
                 .map(each -> new InetSocketAddress(each, address.port()));

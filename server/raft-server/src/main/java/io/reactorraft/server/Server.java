@@ -23,6 +23,7 @@ import io.reactorraft.server.http.HttpApi;
 import io.reactorraft.server.http.HttpSettings;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.server.rsocket.RSocketFace;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -118,7 +119,7 @@ public final class Server {
                 .then(HttpApi.open(httpSettings(), gate, version, metrics, access)
                         .onErrorMap(error -> cannotListen("HTTP", "--http-listen", config.httpListen(), error)))
                 .doOnNext(http::set)
-                .publishOn(Schedulers.boundedElastic()) // making a node looks for its parts in jars
+                .publishOn(RaftSchedulers.blocking()) // making a node looks for its parts in jars
                 .flatMap(opened -> {
                     RaftNode<Command, Result> created = create(opened);
                     node.set(created);

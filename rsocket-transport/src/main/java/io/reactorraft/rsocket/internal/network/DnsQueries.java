@@ -16,6 +16,7 @@ import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.resolver.dns.DnsServerAddressStream;
 import io.netty.resolver.dns.DnsServerAddressStreamProvider;
 import io.netty.util.concurrent.Future;
+import io.reactorraft.spi.RaftSchedulers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,7 +26,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
-import reactor.core.scheduler.Schedulers;
 import reactor.netty.resources.LoopResources;
 
 /**
@@ -60,7 +60,7 @@ public final class DnsQueries {
                         },
                         DnsNameResolver::close)
                 .doOnError(failed -> failures.incrementAndGet())
-                .subscribeOn(Schedulers.boundedElastic());
+                .subscribeOn(RaftSchedulers.blocking());
     }
 
     /** For a name that was not found. A later server may be a public one, which never fails and never knows the name. */

@@ -6,6 +6,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.HostsFileEntriesProvider;
 import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -55,7 +56,7 @@ public final class Loops {
         scheduler = Schedulers.fromExecutorService(control, "raft-control");
         HostsFile hosts = new HostsFile(
                 HostsFileEntriesProvider.parser()::parseSilently,
-                Schedulers.boundedElastic()::schedule,
+                RaftSchedulers.blocking()::schedule,
                 System::nanoTime,
                 NAMES_TTL);
         names = resolver(hosts);

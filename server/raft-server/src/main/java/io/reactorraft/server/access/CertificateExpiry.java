@@ -2,6 +2,7 @@ package io.reactorraft.server.access;
 
 import io.reactorraft.rsocket.Credentials;
 import io.reactorraft.rsocket.TlsFiles;
+import io.reactorraft.spi.RaftSchedulers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,7 +11,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** Tells when the certificates of a server expire, and warns a month before, once a day. */
 public final class CertificateExpiry {
@@ -33,7 +33,7 @@ public final class CertificateExpiry {
     /** Looks now and then, until it is cancelled; {@code told} gets the port and the time. Never fails. */
     public static Mono<Void> watch(SecurityFiles files, BiConsumer<String, Instant> told) {
         CertificateExpiry expiry = new CertificateExpiry(files, told);
-        return Flux.interval(Duration.ZERO, LOOK_EVERY, Schedulers.boundedElastic())
+        return Flux.interval(Duration.ZERO, LOOK_EVERY, RaftSchedulers.blocking())
                 .onBackpressureDrop()
                 .doOnNext(tick -> expiry.check(Instant.now()))
                 .then()

@@ -3,10 +3,10 @@ package io.reactorraft.server.api;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.spi.RaftSchedulers;
 import java.security.SecureRandom;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** Writers, whose numbered changes are made once however often they are sent, and to whichever member. */
 public final class NumberedWrites {
@@ -21,7 +21,7 @@ public final class NumberedWrites {
     /** Answers the id of a new writer. No route lists the ids, so a client cannot use or end another's writer. */
     public static Mono<Long> open(Replica replica, Duration timeout) {
         return Mono.fromSupplier(() -> RANDOM.nextLong(1, ID_BOUND))
-                .subscribeOn(Schedulers.boundedElastic()) // it reads a device
+                .subscribeOn(RaftSchedulers.blocking()) // it reads a device
                 .flatMap(writer -> change(replica, Commands.openWriter(writer), ProblemType.UPGRADE_NEEDED, timeout)
                         .thenReturn(writer));
     }

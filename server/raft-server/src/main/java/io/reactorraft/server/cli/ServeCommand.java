@@ -5,6 +5,7 @@ import io.reactorraft.server.RaftServer;
 import io.reactorraft.server.Server;
 import io.reactorraft.server.ServerConfig;
 import io.reactorraft.server.SettingText;
+import io.reactorraft.spi.RaftSchedulers;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -15,7 +16,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Schedulers;
 
 /** {@code serve}: one member, until it is told to stop or fails. */
 @Command(
@@ -90,7 +90,7 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
      */
     int run(Server server, Runnable started, Mono<Void> asked) {
         Mono<Integer> life = server.start()
-                .publishOn(Schedulers.boundedElastic())
+                .publishOn(RaftSchedulers.blocking())
                 .doOnNext(ready -> started.run())
                 .doOnNext(ready -> root.lines.println(
                         "ready id=" + ready.id() + " http=" + ready.http() + " peer=" + ready.peer()))

@@ -6,12 +6,12 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.metrics.ServerMetrics;
+import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
@@ -47,7 +47,7 @@ final class BackupRoute {
             throw tooMany();
         }
         return Operations.backup(replica, consistency, System.currentTimeMillis(), exchange.remaining())
-                .map(backup -> new ByteStream(backup.subscribeOn(Schedulers.boundedElastic()), patience))
+                .map(backup -> new ByteStream(backup.subscribeOn(RaftSchedulers.blocking()), patience))
                 .map(stream -> (response, headersOnly) -> Mono.defer(() -> write(stream, response, headersOnly)));
     }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.server.http;
 
+import io.reactorraft.spi.RaftSchedulers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * {@code /}: a page for people. Its files are static and hold nothing of the cluster, so anybody may read them; what they
@@ -45,7 +45,7 @@ final class PageRoutes {
     private static Mono<Answer> answer(Exchange exchange, String file, String mediaType) {
         exchange.query().only(Set.of());
         return Mono.fromCallable(() -> read(file))
-                .subscribeOn(Schedulers.boundedElastic())
+                .subscribeOn(RaftSchedulers.blocking())
                 .switchIfEmpty(Mono.error(exchange::notFound))
                 .map(content -> new Answer(200, mediaType + "; charset=utf-8", content, Map.of())
                         .with("Content-Security-Policy", CONTENT_SECURITY_POLICY)

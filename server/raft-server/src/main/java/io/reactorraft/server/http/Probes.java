@@ -5,6 +5,7 @@ import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.metrics.ServerMetrics;
+import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +18,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * {@code /livez} and {@code /readyz}, as Kubernetes has them: a check a line, {@code [+]name ok} or {@code [-]name} and why;
@@ -44,7 +44,7 @@ final class Probes {
     private static Mono<Answer> scrape(Exchange exchange, ServerMetrics metrics) {
         exchange.query().only(Set.of());
         return metrics.count()
-                .then(Mono.fromCallable(metrics::scrape).subscribeOn(Schedulers.boundedElastic()))
+                .then(Mono.fromCallable(metrics::scrape).subscribeOn(RaftSchedulers.blocking()))
                 .map(text -> Answer.text(200, "text/plain; version=0.0.4; charset=utf-8", text));
     }
 

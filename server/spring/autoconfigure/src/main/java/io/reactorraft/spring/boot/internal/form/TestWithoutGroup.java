@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot.internal.form;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.spi.RaftSchedulers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -14,7 +15,6 @@ import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Makes a group of one of a test that could never find a group: its properties choose no form, or name the service of production. The
@@ -71,7 +71,7 @@ public final class TestWithoutGroup {
     private static boolean listsThisMachine(String name) {
         return Mono.fromCallable(() -> isAnyLocal(InetAddress.getAllByName(name)))
                 .onErrorReturn(IOException.class, false)
-                .subscribeOn(Schedulers.boundedElastic())
+                .subscribeOn(RaftSchedulers.blocking())
                 .timeout(LONGEST_LOOK_UP, Mono.empty())
                 .blockOptional()
                 .orElse(false);

@@ -1,11 +1,11 @@
 package io.reactorraft.spring.boot.internal.shedlock;
 
+import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Repeats each unlock until the group has committed it, or the lock has expired. No caller can cancel that. An unlock that takes long is
@@ -76,7 +76,7 @@ final class PendingUnlocks {
     /** The files are an aid: a scheduler that refuses the work does not end the unlock. */
     private static Mono<Void> blocking(Runnable work) {
         return Mono.<Void>fromRunnable(work)
-                .subscribeOn(Schedulers.boundedElastic())
+                .subscribeOn(RaftSchedulers.blocking())
                 .onErrorComplete();
     }
 
