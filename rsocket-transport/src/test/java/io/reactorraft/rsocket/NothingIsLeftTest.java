@@ -5,20 +5,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.rsocket.internal.frames.FrameGuard;
+import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
 import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.testkit.TransportNode;
+import io.rsocket.DuplexConnection;
+import io.rsocket.RSocket;
+import io.rsocket.core.RSocketConnector;
+import io.rsocket.transport.ClientTransport;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
+import java.lang.reflect.Proxy;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -30,6 +42,12 @@ public class NothingIsLeftTest {
 
     private final LogCapture leaks = LogCapture.of("io.netty.util.ResourceLeakDetector");
 
+    /** A thread of an earlier test lives for a moment after its transport has closed. */
+    @BeforeEach
+    void earlierThreadsHaveEnded() {
+        awaitNoThreadOfOurs();
+    }
+
     @AfterEach
     void nothingIsLeft() {
         awaitNoThreadOfOurs();
@@ -40,12 +58,8 @@ public class NothingIsLeftTest {
             ByteBufAllocator.DEFAULT.buffer(1).release();
             ByteBufAllocator.DEFAULT.directBuffer(1).release();
         }
-        // RSocket 1.1.5 forgets the SETUP frame of a dial whose connection closes in the midst of it: not ours to
-        // release.
-        assertThat(leaks.containing("LEAK"))
-                .filteredOn(leak -> !leak.contains("SetupFrameCodec.encode"))
-                .isEmpty();
         leaks.close();
+        assertThat(leaks.containing("LEAK")).isEmpty();
     }
 
     @Test
@@ -121,6 +135,56 @@ public class NothingIsLeftTest {
                         .request(TransportNode.GROUP, b.address(), ByteBuffer.allocate(100_000))
                         .subscribe(answer -> {}, error -> assertThat(error).isNotNull());
             }
+        }
+    }
+
+    /** A caller sends its first request right behind its SETUP frame. RSocket reads no further once it has refused that frame. */
+    @Test
+    void afterACallerWhoseCertificateNamesAnother(@TempDir Path directory) {
+        TestCertificates authority = new TestCertificates(directory, "ours");
+        try (Cluster left = new Cluster(Cluster.PATIENT.withTls(authority.issue("a", "another")));
+                Cluster right = new Cluster(Cluster.PATIENT.withTls(authority.issue("b", "b")))) {
+            TransportNode a = left.start("a");
+            TransportNode b = right.start("b");
+            a.peers(a, b);
+            b.await("refuses it", node -> Cluster.inside(node).listener().hostile(Kind.SETUP) > 0);
+        }
+    }
+
+    @Test
+    void afterFramesBehindAFirstOneThatIsRefused() throws IOException {
+        byte[] cancel = {0, 0, 6, 0, 0, 0, 1, 0x24, 0};
+        try (Cluster cluster = new Cluster();
+                RawPeer peer = new RawPeer(cluster.start("a").address())) {
+            peer.send(ByteBuffer.allocate(2 * cancel.length)
+                            .put(cancel)
+                            .put(cancel)
+                            .array())
+                    .awaitClosed();
+        }
+    }
+
+    @Test
+    void afterADialThatIsCancelledWhileItsSetupFrameLeaves() {
+        try (SocketPair pair = new SocketPair(FrameGuard.ofDialled())) {
+            BaseSubscriber<RSocket> dial = new BaseSubscriber<>() {};
+            DuplexConnection cancelling = (DuplexConnection) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {DuplexConnection.class},
+                    (proxy, method, arguments) -> {
+                        if (method.getName().equals("sendFrame")) {
+                            dial.cancel();
+                        }
+                        return method.invoke(pair.near(), arguments);
+                    });
+            ClientTransport transport = () -> Mono.just(cancelling);
+
+            // On a thread that ends: Netty's pool of a living thread would keep the frame from being collected.
+            assertThat(pair.nearIs(() -> RSocketConnector.create()
+                            .connect(transport)
+                            .subscribeWith(dial)
+                            .isDisposed()))
+                    .isTrue();
         }
     }
 

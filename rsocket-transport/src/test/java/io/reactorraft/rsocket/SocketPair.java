@@ -30,6 +30,10 @@ public final class SocketPair implements AutoCloseable {
     private final FrameConnection far;
 
     public SocketPair() {
+        this(FrameGuard.ofAccepted());
+    }
+
+    SocketPair(FrameGuard ofNear) {
         Sinks.One<FrameConnection> accepted = Sinks.one();
         server = TcpServer.create()
                 .runOn(farLoop)
@@ -44,7 +48,7 @@ public final class SocketPair implements AutoCloseable {
                         .host("127.0.0.1")
                         .port(((InetSocketAddress) server.address()).getPort())
                         .connectNow(SOON),
-                FrameGuard.ofAccepted(),
+                ofNear,
                 KeepAlive::new);
         far = Objects.requireNonNull(accepted.asMono().block(SOON));
     }

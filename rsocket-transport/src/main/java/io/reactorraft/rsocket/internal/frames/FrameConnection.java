@@ -2,6 +2,7 @@ package io.reactorraft.rsocket.internal.frames;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -61,6 +62,9 @@ public final class FrameConnection implements DuplexConnection {
     private static final int LENGTH_BYTES = 3;
     private static final Duration HARD_CLOSE_AFTER = Duration.ofSeconds(1);
 
+    /** RSocket never releases the SETUP frame of a dial that is cancelled meanwhile. These buffers need no release. */
+    private static final ByteBufAllocator GARBAGE_COLLECTED = new UnpooledByteBufAllocator(false, true);
+
     private final Connection connection;
     private final Channel channel;
     private final FrameGuard guard;
@@ -74,6 +78,7 @@ public final class FrameConnection implements DuplexConnection {
     private final AtomicLong urgentBytes = new AtomicLong();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final Sinks.Empty<Void> closed = Sinks.empty();
+    private volatile boolean setupIsDue;
     private volatile boolean terminated;
     private volatile @Nullable Throwable failure;
 
@@ -86,6 +91,7 @@ public final class FrameConnection implements DuplexConnection {
         this.connection = connection;
         this.channel = connection.channel();
         this.guard = guard;
+        this.setupIsDue = guard.isOfDialled();
         this.keepAlive = keepAlive.apply(this);
         connection.addHandlerLast("raft-frames", frameDecoder());
         connection.addHandlerLast("raft-connection", new ChannelEvents());
@@ -194,6 +200,7 @@ public final class FrameConnection implements DuplexConnection {
                     "does not read: " + (MAX_BACKLOG_BYTES >> 20) + " MiB wait for it"));
         }
         if (streamId == 0) {
+            setupIsDue = false;
             keepAlive.sending(frame);
         }
         if (streamId == 0 || (channel.eventLoop().inEventLoop() && sending == Lane.CONTROL)) {
@@ -239,7 +246,7 @@ public final class FrameConnection implements DuplexConnection {
 
     @Override
     public ByteBufAllocator alloc() {
-        return channel.alloc();
+        return setupIsDue ? GARBAGE_COLLECTED : channel.alloc();
     }
 
     @Override
@@ -420,6 +427,16 @@ public final class FrameConnection implements DuplexConnection {
                 drainSoon();
             }
             context.fireChannelWritabilityChanged();
+        }
+
+        /**
+         * Releases the frames that nobody has asked for. Reactor Netty keeps them while it has a subscriber, and after a first frame that it
+         * refuses, RSocket neither asks for more nor cancels.
+         */
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            context.fireChannelInactive();
+            connection.dispose();
         }
 
         /** That TLS failed is told before the channel is closed for it; the exception itself comes too late. */

@@ -65,6 +65,10 @@ public final class FrameGuard {
         return new FrameGuard(true);
     }
 
+    boolean isOfDialled() {
+        return !fromDialler;
+    }
+
     /** Looks at the frame without consuming it. */
     void check(ByteBuf frame) {
         if (frame.readableBytes() < HEADER_BYTES) {
