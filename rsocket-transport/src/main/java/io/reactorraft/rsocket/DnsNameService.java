@@ -11,8 +11,14 @@ import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +38,10 @@ public final class DnsNameService implements NameService {
     private final Supplier<HostsFileEntriesProvider> hostsOfMachine;
     private final @Nullable String onlyHostsFile;
     private final DnsQueries queries;
+    private final Predicate<InetAddress> isOwn;
+
+    /** The full names that have had addresses: at most one for each name and search domain. */
+    private final Set<String> existed = ConcurrentHashMap.newKeySet();
 
     /** With the settings of this machine; for {@link java.util.ServiceLoader}. */
     public DnsNameService() {
@@ -39,38 +49,56 @@ public final class DnsNameService implements NameService {
                 Path.of("/etc/resolv.conf"),
                 () -> HostsFileEntriesProvider.parser().parseSilently(),
                 System.getProperty("jdk.net.hosts.file"),
-                new DnsQueries(DnsServerAddressStreamProviders::platformDefault));
+                new DnsQueries(DnsServerAddressStreamProviders::platformDefault),
+                DnsNameService::isOfThisMachine);
     }
 
     DnsNameService(
             Path resolverFile,
             Supplier<HostsFileEntriesProvider> hostsOfMachine,
             @Nullable String onlyHostsFile,
-            DnsQueries queries) {
+            DnsQueries queries,
+            Predicate<InetAddress> isOwn) {
         this.resolverFile = resolverFile;
         this.hostsOfMachine = hostsOfMachine;
         this.onlyHostsFile = onlyHostsFile;
         this.queries = queries;
+        this.isOwn = isOwn;
     }
 
     @Override
     public Mono<List<String>> lookUp(String name) {
         return Mono.fromCallable(() -> inHostsFile(name))
-                .flatMap(found -> isWhole(found)
-                        ? Mono.just(found)
-                        : inDns(name)
-                                .map(more -> Stream.concat(found.stream(), more.stream())
-                                        .toList()))
+                .flatMap(
+                        found -> isWhole(found) ? Mono.just(found) : inDns(name).map(more -> together(found, more)))
                 .map(found ->
                         found.stream().map(NetUtil::toAddressString).distinct().toList())
                 .subscribeOn(RaftSchedulers.blocking());
     }
 
-    /** A container whose host name is the service's name finds only itself in its hosts file, and would bootstrap a group of its own. */
+    /**
+     * A container whose host name is the service's name finds only itself in its hosts file, once for each of its networks. It would
+     * bootstrap a group of its own.
+     */
     private boolean isWhole(List<InetAddress> inHostsFile) {
         return onlyHostsFile != null
-                || inHostsFile.size() > 1
+                || (Set.copyOf(inHostsFile).size() > 1 && !inHostsFile.stream().allMatch(isOwn))
                 || inHostsFile.stream().anyMatch(InetAddress::isLoopbackAddress);
+    }
+
+    /** If DNS lists the container, its addresses in other networks are left out: the other instances may not reach them. */
+    private static List<InetAddress> together(List<InetAddress> inHostsFile, List<InetAddress> inDns) {
+        List<InetAddress> inBoth = inHostsFile.stream().filter(inDns::contains).toList();
+        return Stream.concat((inBoth.isEmpty() ? inHostsFile : inBoth).stream(), inDns.stream())
+                .toList();
+    }
+
+    private static boolean isOfThisMachine(InetAddress address) {
+        try {
+            return NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException unknown) {
+            return true; // so DNS is asked, too
+        }
     }
 
     private List<InetAddress> inHostsFile(String name) throws IOException {
@@ -86,13 +114,30 @@ public final class DnsNameService implements NameService {
         return hosts.ipv4Entries().getOrDefault(host, hosts.ipv6Entries().getOrDefault(host, List.of()));
     }
 
+    /** The name does not exist only if every search domain says so. */
     private Mono<List<InetAddress>> inDns(String name) {
+        List<Throwable> passedOver = new ArrayList<>();
         return Flux.fromIterable(SearchDomains.read(resolverFile).candidates(name))
-                .concatMap(queries::addresses, 0)
-                .filter(found -> !found.isEmpty())
+                .concatMap(fullName -> addressesOf(fullName, passedOver), 0)
                 .next()
-                .switchIfEmpty(Mono.fromRunnable(queries::returnToFirstServer))
+                .switchIfEmpty(Mono.defer(() -> passedOver.isEmpty()
+                        ? Mono.fromRunnable(queries::returnToFirstServer)
+                        : Mono.error(passedOver.get(0))))
+                .doOnError(failed -> queries.turnToNextServer())
                 .defaultIfEmpty(List.of());
+    }
+
+    /**
+     * Empty if the next search domain is to be asked. A domain that answers with an error is passed over, unless it is known to have the name:
+     * then the same name in a later domain is another service.
+     */
+    private Mono<List<InetAddress>> addressesOf(String fullName, List<Throwable> passedOver) {
+        return queries.addresses(fullName)
+                .filter(found -> !found.isEmpty())
+                .doOnNext(found -> existed.add(fullName))
+                .onErrorResume(
+                        error -> error instanceof DnsQueries.ErrorAnswerException && !existed.contains(fullName),
+                        error -> Mono.fromRunnable(() -> passedOver.add(error)));
     }
 
     @Override

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("A look-up for discovery")
 class DnsNameServiceTest {
@@ -40,6 +42,7 @@ class DnsNameServiceTest {
     private static final String FULL = "orders-raft.shop.svc.cluster.local";
     private static final int SERVER_FAILURE = 2;
     private static final int NO_SUCH_NAME = 3;
+    private static final int REFUSED = 5;
     private static final int TRUNCATED = 0x200;
 
     @TempDir
@@ -120,7 +123,16 @@ class DnsNameServiceTest {
                 Files.writeString(directory.resolve("resolv.conf"), resolverFile),
                 () -> HostsFileEntriesProvider.parser().parseSilently(ofMachine.toFile()),
                 hosts == null ? null : hosts.toString(),
-                queries);
+                queries,
+                address -> address.getHostAddress().endsWith(".0.1"));
+    }
+
+    /** Our server, and behind it one that knows no name. */
+    private DnsQueries withIgnorant(DatagramSocket second) {
+        new Thread(() -> answerAll(second, Map.of(), Map.of())).start();
+        var both = new SequentialDnsServerAddressStreamProvider(
+                (InetSocketAddress) server.getLocalSocketAddress(), (InetSocketAddress) second.getLocalSocketAddress());
+        return new DnsQueries(() -> both);
     }
 
     private static @Nullable List<String> lookUp(NameService names, String name) {
@@ -147,12 +159,37 @@ class DnsNameServiceTest {
         NameService names = names("search first.example second.example", null);
         zone.put("orders.second.example", List.of("10.1.0.1"));
         assertThat(lookUp(names, "orders")).containsExactly("10.1.0.1");
+        zone.put("orders.first.example", List.of("10.2.0.1"));
+        assertThat(lookUp(names, "orders")).containsExactly("10.2.0.1");
 
         flags.put("orders.first.example", SERVER_FAILURE);
         assertThatThrownBy(() -> lookUp(names, "orders")).hasMessageContainingAll("orders.first.example", "ServFail");
 
         flags.put("orders.second.example", TRUNCATED); // and nobody accepts the connection
         assertThatThrownBy(() -> lookUp(names, "orders.second.example")).hasMessageContaining("orders.second.example");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {SERVER_FAILURE, REFUSED})
+    void passesOverADomainThatFailsButThenNeverSaysThatThereIsNobody(int code) throws IOException {
+        NameService names = names("search broken.example second.example", null);
+        flags.put("orders.broken.example", code);
+        assertThatThrownBy(() -> lookUp(names, "orders")).hasMessageContaining("orders.broken.example");
+
+        zone.put("orders.second.example", List.of("10.1.0.1"));
+        assertThat(lookUp(names, "orders")).containsExactly("10.1.0.1");
+    }
+
+    @Test
+    void staysWithAServerThatFailsForOneDomainAlone() throws IOException {
+        try (DatagramSocket second = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            NameService names = names("search broken.example second.example", null, withIgnorant(second));
+            flags.put("orders.broken.example", SERVER_FAILURE);
+            zone.put("orders.second.example", List.of("10.1.0.1"));
+
+            assertThat(lookUp(names, "orders")).containsExactly("10.1.0.1");
+            assertThat(lookUp(names, "orders")).containsExactly("10.1.0.1");
+        }
     }
 
     @Test
@@ -167,11 +204,7 @@ class DnsNameServiceTest {
     @Test
     void returnsToTheFirstServerIfTheSecondOneLacksTheName() throws IOException {
         try (DatagramSocket second = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            new Thread(() -> answerAll(second, Map.of(), Map.of())).start();
-            var both = new SequentialDnsServerAddressStreamProvider(
-                    (InetSocketAddress) server.getLocalSocketAddress(),
-                    (InetSocketAddress) second.getLocalSocketAddress());
-            NameService names = names(OF_A_POD, null, new DnsQueries(() -> both));
+            NameService names = names(OF_A_POD, null, withIgnorant(second));
             zone.put(FULL, List.of("10.1.0.1"));
             flags.put(FULL, SERVER_FAILURE);
             assertThatThrownBy(() -> lookUp(names, "orders-raft")).hasMessageContaining("ServFail");
@@ -193,6 +226,17 @@ class DnsNameServiceTest {
         assertThatThrownBy(() -> lookUp(names, "orders")).hasMessageContaining("ServFail");
         assertThat(lookUp(names, "localhost")).containsExactly("127.0.0.1");
         assertThat(lookUp(names, "machines")).containsExactly("10.2.0.1", "10.2.0.2");
+    }
+
+    @Test
+    void doesNotTakeAContainerOnTwoNetworksForTheWholeService() throws IOException {
+        hostsOfMachine = "10.1.0.1 orders\n10.2.0.1 orders\n";
+        NameService names = names("options ndots:0", null);
+        zone.put("orders", List.of("10.2.0.2", "10.2.0.1"));
+        assertThat(lookUp(names, "orders")).as("each instance once").containsExactlyInAnyOrder("10.2.0.1", "10.2.0.2");
+
+        flags.put("orders", SERVER_FAILURE);
+        assertThatThrownBy(() -> lookUp(names, "orders")).hasMessageContaining("ServFail");
     }
 
     @Test

@@ -30,7 +30,7 @@ import reactor.netty.resources.LoopResources;
 
 /**
  * Asks DNS servers for all addresses of a full name. It sends single queries, because Netty's own resolution takes a truncated answer if
- * TCP fails, and goes on to the next search domain if a server fails.
+ * TCP fails, and does not tell which search domain has failed.
  *
  * <p><b>Threads.</b> Any. One thread, {@code raft-dns}, serves all queries of the process.
  */
@@ -47,7 +47,7 @@ public final class DnsQueries {
         this.servers = servers;
     }
 
-    /** Empty if the name has no address. After a failure, the next look-up asks the next server. */
+    /** Empty if the name has no address. */
     public Mono<List<InetAddress>> addresses(String name) {
         return Mono.using(
                         this::resolver,
@@ -59,8 +59,12 @@ public final class DnsQueries {
                                             : Mono.just(found));
                         },
                         DnsNameResolver::close)
-                .doOnError(failed -> failures.incrementAndGet())
                 .subscribeOn(RaftSchedulers.blocking());
+    }
+
+    /** For a look-up that has failed. */
+    public void turnToNextServer() {
+        failures.incrementAndGet();
     }
 
     /** For a name that was not found. A later server may be a public one, which never fails and never knows the name. */
@@ -121,7 +125,7 @@ public final class DnsQueries {
     private static List<InetAddress> addressesIn(DnsResponse response, DnsRecordType type, String asked)
             throws IOException {
         if (!response.code().equals(DnsResponseCode.NOERROR) && !response.code().equals(DnsResponseCode.NXDOMAIN)) {
-            throw new IOException(asked + "answers " + response.code());
+            throw new ErrorAnswerException(asked + "answers " + response.code());
         }
         if (response.isTruncated()) {
             throw new IOException(asked + "has more addresses than fit into UDP, and does not answer by TCP");
@@ -134,5 +138,14 @@ public final class DnsQueries {
             }
         }
         return addresses;
+    }
+
+    /** The server has answered that it cannot or will not look the name up, with SERVFAIL for instance. */
+    public static final class ErrorAnswerException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        ErrorAnswerException(String message) {
+            super(message);
+        }
     }
 }
