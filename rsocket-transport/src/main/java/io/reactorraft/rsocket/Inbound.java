@@ -165,6 +165,13 @@ final class Inbound implements SocketAcceptor, RSocket {
         return Mono.error(reason);
     }
 
+    void closeUnlessIntroduced() {
+        if (caller == null && !connection.isDisposed()) {
+            connection.fail(
+                    new HostilePeerException(HostilePeerException.Kind.SETUP, "did not introduce itself in time"));
+        }
+    }
+
     private void closeUnlessWelcome() {
         if (!welcome) {
             connection.dispose();

@@ -28,7 +28,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -163,10 +162,11 @@ final class Listener {
         connection
                 .onClose()
                 .subscribe(null, error -> closed(connection, inbound, error), () -> closed(connection, inbound, null));
+        connection.schedule(inbound::closeUnlessIntroduced, wiring.config().handshakeTimeout());
         RSocketServer.create(inbound)
                 .fragment(Dialler.FRAGMENT_BYTES)
                 .maxInboundPayloadSize(Dialler.maxPayloadBytes(wiring.config()))
-                .maxTimeToFirstFrame(wiring.config().handshakeTimeout())
+                .maxTimeToFirstFrame(KeepAlive.NEVER) // its timer runs on the application's scheduler
                 .asConnectionAcceptor(FrameConnection.MAX_FRAME_BYTES)
                 .apply(new QuietlyClosing(connection))
                 .subscribe(null, error -> connection.fail(setupFailure(error)));
@@ -176,8 +176,8 @@ final class Listener {
         if (error instanceof HostilePeerException || error instanceof IOException) {
             return error;
         }
-        String why = error instanceof TimeoutException ? " in time" : ": " + error.getMessage();
-        return new HostilePeerException(HostilePeerException.Kind.SETUP, "did not introduce itself" + why);
+        return new HostilePeerException(
+                HostilePeerException.Kind.SETUP, "did not introduce itself: " + error.getMessage());
     }
 
     private void closed(FrameConnection connection, Inbound inbound, @Nullable Throwable error) {
@@ -230,10 +230,14 @@ final class Listener {
         String refusal = peerId + '\n' + reply.getVerdict();
         boolean full = refusals.size() >= QuietLog.MAX_KINDS;
         if (full ? !refusals.contains(refusal) : refusals.add(refusal)) {
-            wiring.warn(
-                    "refused " + (full ? "more" : refusal),
-                    "'" + wiring.selfId() + "' refuses '" + peerId + "' as " + reply.getVerdict() + ": "
-                            + reply.getReason());
+            String kind = "refused " + (full ? "more" : refusal);
+            String line = "'" + wiring.selfId() + "' refuses '" + peerId + "' as " + reply.getVerdict() + ": "
+                    + reply.getReason();
+            if (reply.getVerdict() == HelloReply.Verdict.REMOVED) {
+                wiring.log().info(kind, line); // every orderly removal ends so
+            } else {
+                wiring.warn(kind, line);
+            }
         }
     }
 

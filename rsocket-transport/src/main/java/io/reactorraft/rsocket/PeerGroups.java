@@ -210,8 +210,12 @@ final class PeerGroups {
     }
 
     private void warn(Line line, Set<String> groupIds) {
-        if (groupIds.contains("")) {
-            wiring.warn("refused stranger", line.with("")); // anybody who connects may claim to be one
+        if (groupIds.contains("")) { // anybody who connects may claim to be one
+            if (line.isRemoval()) {
+                wiring.log().info("refused stranger", line.with(""));
+            } else {
+                wiring.warn("refused stranger", line.with(""));
+            }
             return;
         }
         boolean isOfAll = wiring.groups().joined().size() == 1 || (named.size() > 1 && groupIds.containsAll(named));

@@ -47,6 +47,8 @@ final class PeerLink {
     /** A connection that stood for so many of the shortest waits may be dialled again without one. */
     private static final int WAITS_STOOD = 5;
 
+    private static final String CLOSED = "connection closed";
+
     private final String peerId;
     private final Wiring wiring;
     private final PeerGroups groups;
@@ -341,7 +343,7 @@ final class PeerLink {
                 .subscribe(
                         null,
                         error -> wiring.loops().execute(() -> lost(opened, reason(error))),
-                        () -> wiring.loops().execute(() -> lost(opened, "connection closed")));
+                        () -> wiring.loops().execute(() -> lost(opened, CLOSED)));
         health.connected();
         refused = false;
         way = opened;
@@ -439,16 +441,22 @@ final class PeerLink {
         briefConnections = brief ? briefConnections + 1 : 0;
         String line = "'" + wiring.selfId() + "' lost '" + peerId + "' at "
                 + gone.session().address() + ": " + reason;
-        if (briefConnections < FLAPPING && !groups().isEmpty()) {
-            LOG.warn(line);
-        } else {
+        // A peer that stops or was removed closes in order. If it is still needed and is away, the next dial warns.
+        boolean isOrderly = reason.equals(CLOSED);
+        if (isOrderly && groups().isEmpty()) {
+            wiring.log().info(kind("lost"), line);
+        } else if (briefConnections >= FLAPPING || groups().isEmpty()) {
             wiring.warn(kind("flapping"), line);
+        } else if (isOrderly) {
+            LOG.info(line);
+        } else {
+            LOG.warn(line);
         }
     }
 
     private static String reason(Throwable error) {
         if (error instanceof ClosedChannelException) {
-            return "connection closed";
+            return CLOSED;
         }
         return error.getMessage() == null ? error.toString() : error.getMessage();
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -33,6 +34,15 @@ public final class QuietLog {
 
     /** Says it, unless something of the kind was said within the last minute. */
     public void warn(String kind, String message) {
+        say(kind, message, line -> log.warn("{}", line));
+    }
+
+    /** The same for what is no fault. It holds back no warning of its kind. */
+    void info(String kind, String message) {
+        say("info " + kind, message, line -> log.info("{}", line));
+    }
+
+    private void say(String kind, String message, Consumer<String> logger) {
         if (kinds.size() >= MAX_KINDS) { // kinds name peers, and a self-managed group has ever new ones
             kinds.values().removeIf(each -> nanoTime.getAsLong() - each.next.get() >= PAUSE_NANOS);
         }
@@ -46,7 +56,7 @@ public final class QuietLog {
             seen.passedOver.set(0);
             String line =
                     CONTROL.matcher(message).replaceAll("?"); // a stranger's text must not look like lines of ours
-            log.warn("{}{}", line, passedOver == 0 ? "" : " (and " + passedOver + " like it before)");
+            logger.accept(passedOver == 0 ? line : line + " (and " + passedOver + " like it before)");
         }
     }
 

@@ -87,12 +87,12 @@ public final class Reloaded<T> {
         return Objects.requireNonNull(made, "nothing is used before the files are read").value;
     }
 
-    /** Looks for changed files every second, until disposed of. */
+    /** Looks for changed files every second, until disposed of. Holds no thread in between. */
     public Disposable watch() {
-        return Flux.interval(LOOK_EVERY, RaftSchedulers.blocking())
+        return Flux.interval(LOOK_EVERY, RaftSchedulers.timers())
                 .onBackpressureDrop()
-                .subscribe(
-                        tick -> look(), error -> LOG.warn("{} is no longer read again: {}", source, error.toString()));
+                .concatMap(tick -> Mono.fromRunnable(this::look).subscribeOn(RaftSchedulers.blocking()), 0)
+                .subscribe(null, error -> LOG.warn("{} is no longer read again: {}", source, error.toString()));
     }
 
     /**

@@ -86,7 +86,7 @@ class RedialTest {
                     "hears nothing of it any more",
                     node -> node.ear().unreachable().contains("b"));
             assertThat(log.containing("'a' lost 'b'"))
-                    .anySatisfy(line -> assertThat(line).contains("no answer for "));
+                    .anySatisfy(line -> assertThat(line).startsWith("WARN").contains("no answer for "));
 
             hang.countDown();
             a.awaitWayTo(b);
@@ -143,6 +143,25 @@ class RedialTest {
         assertThat(log.containing("'a' lost 'b'")).hasSize(1);
         assertThat(Stream.of(0L, 1L, 0L, 1L))
                 .containsExactlyElementsOf(up.stream().limit(4).toList());
+    }
+
+    @Test
+    void isWarnedOfWhenItIsAwayAndNotWhenItsConnectionClosesInOrder() {
+        try (Cluster cluster = new Cluster()) {
+            TransportNode a = cluster.start("a");
+            TransportNode b = cluster.start("b");
+            Cluster.introduce(a, b);
+
+            Cluster.connection(a, "b").dispose();
+            a.await("notes it", node -> !log.containing("'a' lost 'b'").isEmpty());
+            assertThat(log.containing("'a' lost 'b'")).allMatch(line -> line.startsWith("INFO"));
+
+            a.awaitWayTo(b);
+            b.transport().close().block(Cluster.SOON);
+            a.await(
+                    "warns",
+                    node -> !log.containing("WARN 'b' is not connected").isEmpty());
+        }
     }
 
     @Test

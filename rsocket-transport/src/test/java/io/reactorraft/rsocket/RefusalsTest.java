@@ -173,6 +173,21 @@ class RefusalsTest {
         assertThat(log.containing("'a' and 'stranger' have had no verdict")).isEmpty();
     }
 
+    @Test
+    void ofARemovedMemberIsNoWarningOnEitherSide() {
+        TransportNode a = cluster.start("a");
+        TransportNode b = cluster.start("b");
+        a.peers(a, b); // b names nobody, and calls back
+        a.awaitWayTo(b);
+        b.awaitWayTo(a);
+
+        a.ear().judging(peer -> new Refusal(Verdict.REMOVED, "it was removed"));
+        Cluster.connection(b, "a").dispose();
+
+        b.await("is told", node -> !log.containing("'b' cannot talk to 'a'").isEmpty());
+        assertThat(log.containing("as REMOVED")).hasSizeGreaterThan(1).allMatch(line -> line.startsWith("INFO"));
+    }
+
     /** Another disk may have the id of a removed one by then, and must not get the credit for what that one acknowledges. */
     @Test
     void byOneGroupEndsWhatItHearsThoughTheConnectionStays() throws InterruptedException {
