@@ -22,6 +22,7 @@ spec:
   selector: {app: raft}
   ports:
     - {name: http, port: 8001}
+    - {name: rsocket, port: 9001}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -78,11 +79,16 @@ spec:
           env:
             - name: RAFT_ID
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - {name: RAFT_CLUSTER_ID, value: prod}
             - {name: RAFT_PEER_LISTEN, value: "0.0.0.0:7001"}
             - {name: RAFT_PEER_ADVERTISE, value: "$(RAFT_ID).raft-peers:7001"}
             - {name: RAFT_HTTP_LISTEN, value: "0.0.0.0:8001"}
             - {name: RAFT_HTTP_ADVERTISE, value: "$(RAFT_ID).raft-peers:8001"}
+            - {name: RAFT_RSOCKET_LISTEN, value: "0.0.0.0:9001"}
+            # Java clients of all namespaces go to the leader by this name. The certificate must have it.
+            - {name: RAFT_RSOCKET_ADVERTISE, value: "$(RAFT_ID).raft-peers.$(POD_NAMESPACE).svc:9001"}
             - {name: RAFT_METRICS_LISTEN, value: "0.0.0.0:9101"}
             # These three start the cluster. Do not change them when you scale: further members ask to join.
             - name: RAFT_INITIAL_CLUSTER
@@ -97,6 +103,7 @@ spec:
           ports:
             - {name: peer, containerPort: 7001}
             - {name: http, containerPort: 8001}
+            - {name: rsocket, containerPort: 9001}
             - {name: metrics, containerPort: 9101}
           # Java may take long to start on a busy machine.
           startupProbe:

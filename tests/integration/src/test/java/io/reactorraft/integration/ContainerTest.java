@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,20 +50,35 @@ class ContainerTest {
         Path data = Files.createDirectory(directory.resolve("data"));
         Files.setAttribute(data, "unix:uid", Integer.valueOf(user));
         List<Integer> ports = FreePorts.find(2);
+        Path certs = certificates(ports.get(0), user);
         List<String> command = new ArrayList<>(List.of("unshare", "--mount", "--propagation", "private"));
         command.addAll(List.of("sh", "-c", READ_ONLY, "sh", data.toString(), user));
         command.add("JAVA_TOOL_OPTIONS=" + only(recipe, "ENV JAVA_TOOL_OPTIONS=\"([^\"]*)\""));
         command.add("RAFT_DATA_DIR=" + data + "/" + only(recipe, "ENV RAFT_DATA_DIR=/data/(.*)"));
         command.addAll(List.of(Java.program(), "-Xshare:on")); // it ends if it cannot use the archive
         command.addAll(List.of(only(recipe, "ENTRYPOINT \\[\"java\", \"(.*)\"]").split("\", +\"")));
-        command.addAll(List.of("serve", "--id", "n1"));
-        command.addAll(List.of("--http-listen", "127.0.0.1:" + ports.get(0)));
+        command.addAll(
+                List.of("serve", "--config", certs.resolve("n1/server.yaml").toString()));
+        // The other two ports of that file may be taken.
+        command.addAll(List.of("--http-listen", "127.0.0.1:0", "--peer-listen", "127.0.0.1:" + ports.get(1)));
         command.addAll(List.of("--initial-cluster", "n1=127.0.0.1:" + ports.get(1)));
         try (ServerProcess member = ServerProcess.run(directory.resolve("logs"), "n1", command)) {
             member.awaitOut(line -> line.startsWith("ready id=n1 "), SOON);
+            JavaClientVisit.write(JavaClientVisit.secured("127.0.0.1:" + ports.get(0), certs.resolve("client")));
             member.signal("TERM");
             assertThat(member.awaitExit(SOON)).as(member.everything()).isZero();
         }
+    }
+
+    private Path certificates(int portForJava, String owner) throws IOException {
+        Path certs = directory.resolve("certs");
+        InThisJvm.run(List.of("certs", "--out", certs.toString(), "n1=127.0.0.1:" + (portForJava - 2000)));
+        try (Stream<Path> files = Files.walk(certs)) {
+            for (Path each : files.toList()) {
+                Files.setAttribute(each, "unix:uid", Integer.valueOf(owner));
+            }
+        }
+        return certs;
     }
 
     private void build(String step) {

@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.client.RaftClient;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -47,6 +48,9 @@ class DemoTest {
             URI fromAnother = URI.create("http://127.0.0.1:" + (port + 1) + "/v1/kv/greeting");
             assertThat(soon(http, HttpRequest.newBuilder(fromAnother).build()).body())
                     .isEqualTo("hello");
+            String java = demo.awaitOut(line -> line.contains("RaftClient.builder("), SOON);
+            JavaClientVisit.write(RaftClient.builder(List.of(
+                    java.substring(java.indexOf('"') + 1, java.lastIndexOf('"')).split("\", \""))));
             demo.signal("INT");
             assertThat(demo.awaitExit(SOON)).as(demo.everything()).isZero();
         }

@@ -3,6 +3,8 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.reactorraft.harness.FullCampaign;
+import io.reactorraft.harness.Java;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,10 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +36,7 @@ class KubernetesTest {
     private static final Path PAGE = Path.of("../../server/docs/operating/deployment.md");
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int MOST_PODS = 5;
+    private static final String IN_NAMESPACE = ".default.svc";
 
     /** Pods know each other by names. */
     private static final String WITH_HOSTS = "mount --bind \"$1\" /etc/hosts && shift && exec env \"$@\"";
@@ -53,17 +59,45 @@ class KubernetesTest {
     void aClusterStartsIsUpdatedAndGrowsByTheManifests() throws IOException {
         startThree();
         write("first");
-        for (int pod : List.of(2, 1, 0)) { // in this order Kubernetes updates them
-            stop(pod);
-            write("without-" + pod);
-            start(pod);
-            awaitReady(pod);
-        }
+        // A client of another namespace. The service leads to one pod here, and only advertised names to the others.
+        writesThroughAnUpdate("raft.default:9001", address(0) + " raft.default\n" + hosts(IN_NAMESPACE));
         start(3); // kubectl scale statefulset raft --replicas=4
         awaitReady(3);
         until("raft-3 votes", () -> curl(0, "read", "/v1/members").matches("(?s).*\"raft-3\"[^}]*\"voter\":true.*"));
         for (String key : List.of("first", "without-2", "without-1", "without-0")) {
             until(key + " is there", () -> curl(3, "read", "/v1/kv/" + key).equals("1"));
+        }
+    }
+
+    @Test
+    @FullCampaign
+    void aJavaClientGoesOnWithACertificateThatNamesNoNamespace() throws IOException {
+        startThree("raft-server certs raft=raft,raft-0.raft-peers,raft-1.raft-peers,raft-2.raft-peers");
+        writesThroughAnUpdate(
+                "raft-0.raft-peers:9001,raft-1.raft-peers:9001,raft-2.raft-peers:9001",
+                hosts("") + hosts(IN_NAMESPACE));
+    }
+
+    private void writesThroughAnUpdate(String addresses, String hosts) throws IOException {
+        List<String> command = Java.quick()
+                .with("-Djdk.net.hosts.file=" + Files.writeString(directory.resolve("hosts-of-client"), hosts))
+                .running(
+                        JavaClientVisit.class,
+                        addresses.replace(":9001", ":" + ports.get("9001")),
+                        directory.resolve("certs/client").toString());
+        try (ServerProcess client = ServerProcess.run(directory.resolve("logs"), "client", command)) {
+            client.awaitOut("written"::equals, SOON);
+            for (int pod : List.of(2, 1, 0)) {
+                stop(pod);
+                write("without-" + pod);
+                int before = Collections.frequency(client.outLines(), "written");
+                until("the client writes without raft-" + pod, () -> {
+                    assertThat(client.alive()).as(client::everything).isTrue();
+                    return Collections.frequency(client.outLines(), "written") > before + 1;
+                });
+                start(pod);
+                awaitReady(pod);
+            }
         }
     }
 
@@ -148,33 +182,33 @@ class KubernetesTest {
         assertThat(stopped.awaitExit(SOON)).as(stopped.everything()).isZero();
     }
 
+    /** With a certificate by the commands of the page. */
     private void startThree() throws IOException {
+        String page = Files.readString(PAGE);
+        startThree(page.substring(page.indexOf("ns=default"), page.indexOf("kubectl create secret")));
+    }
+
+    private void startThree(String certs) throws IOException {
         assumeTrue(run("unshare", "--mount", "true").isEmpty(), "skipped: names of their own need root and unshare");
-        List<Integer> free = FreePorts.find(3);
-        List.of("7001", "8001", "9101")
+        List<Integer> free = FreePorts.find(4);
+        List.of("7001", "8001", "9001", "9101")
                 .forEach(port -> ports.put(port, free.get(ports.size()).toString()));
-        StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
-        for (int pod = 0; pod < MOST_PODS; pod++) {
-            hosts.append(address(pod)).append(' ').append(name(pod)).append('\n');
-        }
-        Files.writeString(directory.resolve("hosts"), hosts);
-        makeCertificates();
+        Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n" + hosts("") + hosts(IN_NAMESPACE));
+        makeCertificates(certs);
 
         List.of(0, 1, 2).forEach(this::start);
         List.of(0, 1, 2).forEach(this::awaitReady);
     }
 
-    /** By the command of the page. */
-    private void makeCertificates() throws IOException {
-        String command = Files.readString(PAGE)
-                .replace("\\\n ", "")
-                .lines()
-                .filter(line -> line.startsWith("raft-server certs "))
-                .findFirst()
-                .orElseThrow();
-        List<String> words = new ArrayList<>(QuickStart.jar());
-        List<String> given = List.of(command.split(" +"));
-        words.addAll(given.subList(1, given.size()));
+    private static String hosts(String suffix) {
+        return IntStream.range(0, MOST_PODS)
+                .mapToObj(pod -> address(pod) + " " + name(pod) + suffix + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private void makeCertificates(String commands) {
+        List<String> words = new ArrayList<>(List.of("sh", "-c", commands.replace("raft-server", "\"$@\""), "sh"));
+        words.addAll(QuickStart.jar());
         try (ServerProcess certs = ServerProcess.runIn(directory, directory.resolve("logs"), "certs", words)) {
             assertThat(certs.awaitExit(SOON)).as(certs.everything()).isZero();
         }
@@ -204,6 +238,7 @@ class KubernetesTest {
         for (Map<String, String> variable : variables()) {
             String value = variable.getOrDefault("value", "raft-" + pod)
                     .replace("$(RAFT_ID)", "raft-" + pod)
+                    .replace("$(POD_NAMESPACE)", "default")
                     .replace("0.0.0.0", address(pod))
                     .replace("/tls/", directory.resolve("certs/raft") + "/");
             for (Map.Entry<String, String> port : ports.entrySet()) {

@@ -14,7 +14,7 @@ import java.util.List;
  */
 record CertifiedMember(String id, HostPort address, List<String> names) {
 
-    /** So much higher is the port for clients. */
+    /** So much higher is the port for HTTP, and so much higher again that for RSocket. */
     private static final int CLIENTS = 1000;
 
     private static final int MAX_PORT = HostPort.MAX_PORT - CLIENTS;
@@ -60,5 +60,11 @@ record CertifiedMember(String id, HostPort address, List<String> names) {
 
     HostPort http() {
         return address.withPort(address.port() + CLIENTS);
+    }
+
+    /** Below the port for members if there is no room above. */
+    HostPort rsocket() {
+        int above = http().port() + CLIENTS;
+        return address.withPort(above <= HostPort.MAX_PORT ? above : address.port() - CLIENTS);
     }
 }

@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
                         + " them. Each member gets a folder, to be copied to its machine. Files that exist are never overwritten.",
         footer = {
             "",
-            "HOST is where other members and clients reach the member; PORT is for members, 7001 unless it is given, and clients"
-                    + " use the one that is 1000 higher. Further NAMEs are added to the certificate.",
+            "HOST is where other members and clients reach the member; PORT is for members, 7001 unless it is given. The port"
+                    + " for HTTP is 1000 higher, and that for the Java client 2000. Further NAMEs are added to the certificate.",
             "Run again with the same --out, it certifies further members, which join the cluster."
         })
 final class CertsCommand extends Subcommand implements Callable<Integer> {

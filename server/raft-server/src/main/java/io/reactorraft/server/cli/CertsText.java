@@ -25,6 +25,7 @@ final class CertsText {
                 "cluster-id: '" + clusterId.replace("'", "''") + "'",
                 "peer-listen: '" + member.address() + "'",
                 "http-listen: '" + member.http() + "'",
+                "rsocket-listen: '" + member.rsocket() + "'",
                 others,
                 "peer-tls-cert: " + CertsFolder.CERTIFICATE,
                 "peer-tls-key: " + CertsFolder.KEY,
@@ -55,8 +56,13 @@ final class CertsText {
                         + member.address().host() + ", and start it there: raft-server serve --config " + member.id()
                         + "/" + CertsFolder.SETTINGS + " --data-dir DIR\n")
                 .collect(Collectors.joining());
-        return starts + "clients: raft-server status --profile "
-                + shown(folder.resolve("client").resolve(CertsFolder.PROFILE)) + "\nKeep "
+        Path client = folder.resolve("client");
+        String addresses =
+                members.stream().map(member -> member.rsocket().toString()).collect(Collectors.joining(","));
+        return starts + "clients: raft-server status --profile " + shown(client.resolve(CertsFolder.PROFILE))
+                + "\nJava clients: " + addresses + ", with " + CertsFolder.AUTHORITY + " and write.token of "
+                + shown(client)
+                + "\nKeep "
                 + shown(folder.resolve("ca")) + " to yourself: its key makes members.\n";
     }
 

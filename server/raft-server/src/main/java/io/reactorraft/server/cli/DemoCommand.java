@@ -3,8 +3,8 @@ package io.reactorraft.server.cli;
 import io.reactorraft.server.HostPort;
 import io.reactorraft.server.RaftServer;
 import io.reactorraft.server.Server;
+import io.reactorraft.server.ServerConfig;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -39,8 +39,9 @@ final class DemoCommand extends Subcommand implements Callable<Integer> {
             names = "--http-port",
             paramLabel = "PORT",
             defaultValue = "8001",
-            description = "Where the first member listens for clients, the others on the ports behind it; 0 picks free"
-                    + " ones. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Where the first member listens for HTTP, the others on the ports behind it; 0 picks free"
+                            + " ones. The ports for the Java client are 1000 higher, or any free ones. Default: ${DEFAULT-VALUE}.")
     private int httpPort;
 
     @Override
@@ -54,10 +55,7 @@ final class DemoCommand extends Subcommand implements Callable<Integer> {
         StopGuard guard = StopGuard.start(asked::tryEmitEmpty, root.err);
         Signals.handle(guard::stop, guard::stop);
         try (DemoFolder folder = accepted(() -> DemoFolder.open(dataDir, nodes))) {
-            List<Server> servers = folder.configs(httpPort).stream()
-                    .map(config -> new Server(config, RaftServer.version()))
-                    .toList();
-            return guard.exitCode(run(servers, folder, asked.asMono()));
+            return guard.exitCode(run(folder.configs(httpPort), folder, asked.asMono()));
         }
     }
 
@@ -67,15 +65,18 @@ final class DemoCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private int run(List<Server> servers, DemoFolder folder, Mono<Void> asked) {
+    private int run(List<ServerConfig> configs, DemoFolder folder, Mono<Void> asked) {
+        List<Server> servers = configs.stream()
+                .map(config -> new Server(config, RaftServer.version()))
+                .toList();
         Mono<Integer> life = Flux.merge(servers.stream().map(Server::start).toList())
                 .collectList()
-                .doOnNext(ready -> root.lines.print(welcome(ready, folder.path())))
+                .doOnNext(ready -> root.lines.print(welcome(configs, folder.path())))
                 .then(Flux.merge(servers.stream().map(this::played).toList()).then())
                 .thenReturn(ExitCode.DONE)
                 .onErrorResume(failure -> Mono.fromSupplier(() -> {
-                    root.err.println(
-                            "raft-server demo: " + ExitCode.line(failure).replace("--http-listen", "--http-port"));
+                    root.err.println("raft-server demo: "
+                            + ExitCode.line(failure).replaceAll("--(http|rsocket)-listen", "--http-port"));
                     return ExitCode.of(failure);
                 }));
         return Mono.firstWithSignal(life, asked.thenReturn(ExitCode.DONE))
@@ -95,13 +96,14 @@ final class DemoCommand extends Subcommand implements Callable<Integer> {
         return Mono.when(shown, server.closed());
     }
 
-    static String welcome(List<Server.Ready> started, Path folder) {
-        List<Server.Ready> members =
-                started.stream().sorted(Comparator.comparing(Server.Ready::id)).toList();
-        HostPort first = members.get(0).http();
-        HostPort last = members.get(members.size() - 1).http();
+    static String welcome(List<ServerConfig> members, Path folder) {
+        HostPort first = members.get(0).httpListen();
+        HostPort last = members.get(members.size() - 1).httpListen();
+        String addresses = members.stream()
+                .map(member -> "\"" + member.ports().rsocket() + "\"")
+                .collect(Collectors.joining(", "));
         String urls = members.stream()
-                .map(member -> "  " + member.id() + "  http://" + member.http() + "\n")
+                .map(member -> "  " + member.id() + "  http://" + member.httpListen() + "\n")
                 .collect(Collectors.joining());
         return members.size() + " members, logs in " + folder + "\n" + urls + """
                 Try, at any of them:
@@ -109,7 +111,9 @@ final class DemoCommand extends Subcommand implements Callable<Integer> {
                   curl http://%2$s/v1/kv/greeting
                   curl -N http://%1$s/v1/leadership
                   curl http://%1$s/v1/status
+                From Java:
+                  RaftClient.builder(%3$s).build()
                 Ctrl-C ends it. Who leads:
-                """.formatted(first, last);
+                """.formatted(first, last, addresses);
     }
 }

@@ -3,15 +3,15 @@ package io.reactorraft.server.cli;
 import io.reactorraft.Member;
 import io.reactorraft.server.HostPort;
 import io.reactorraft.server.ServerConfig;
+import io.reactorraft.server.access.SecurityFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
 final class DemoFolder implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DemoFolder.class);
-    private static final String LOOPBACK = "127.0.0.1";
+
+    /** So much higher than its port for HTTP is that of a member for the Java client, if it is free. */
+    private static final int RSOCKET_OFFSET = 1000;
 
     private final Path path;
     private final boolean temporary;
@@ -68,43 +70,48 @@ final class DemoFolder implements AutoCloseable {
 
     /** A configuration for each member; {@code httpPort} is the first one's, 0 for free ones. */
     List<ServerConfig> configs(int httpPort) {
-        List<ServerConfig> configs = new ArrayList<>();
-        for (Member member : members) {
-            int port = httpPort == 0 ? 0 : httpPort + configs.size();
-            configs.add(new ServerConfig(
-                    member.id(),
-                    path.resolve(member.id()),
-                    "demo",
-                    HostPort.parse(member.address()),
-                    null,
-                    new HostPort(LOOPBACK, port),
-                    null,
-                    members,
-                    ServerConfig.Timing.DEFAULTS,
-                    ServerConfig.Ports.NONE,
-                    ServerConfig.Snapshots.DEFAULTS,
-                    ServerConfig.Sync.BATCH,
-                    ServerConfig.Join.NONE,
-                    null));
+        try (DemoPorts ports = new DemoPorts()) {
+            for (Member member : members) {
+                ports.preferably(HostPort.parse(member.address()).port()); // so that it is not given out again
+            }
+            List<ServerConfig> configs = new ArrayList<>();
+            for (Member member : members) {
+                HostPort http =
+                        httpPort == 0 ? ports.any() : new HostPort(DemoPorts.LOOPBACK, httpPort + configs.size());
+                HostPort rsocket = httpPort == 0 ? ports.any() : ports.preferably(http.port() + RSOCKET_OFFSET);
+                configs.add(config(member, http, rsocket));
+            }
+            return configs;
+        } catch (IOException failed) {
+            throw new UncheckedIOException("cannot listen on " + DemoPorts.LOOPBACK + " (" + failed + ")", failed);
         }
-        return configs;
     }
 
-    /** All ports are held until the last is found, so that no two are the same. */
+    private ServerConfig config(Member member, HostPort http, HostPort rsocket) {
+        return new ServerConfig(
+                member.id(),
+                path.resolve(member.id()),
+                "demo",
+                HostPort.parse(member.address()),
+                null,
+                http,
+                null,
+                members,
+                ServerConfig.Timing.DEFAULTS,
+                new ServerConfig.Ports(rsocket, null, null, Set.of(), SecurityFiles.NONE),
+                ServerConfig.Snapshots.DEFAULTS,
+                ServerConfig.Sync.BATCH,
+                ServerConfig.Join.NONE,
+                null);
+    }
+
     private static List<Member> freshMembers(int nodes) throws IOException {
-        List<ServerSocket> held = new ArrayList<>();
-        try {
+        try (DemoPorts ports = new DemoPorts()) {
             List<Member> members = new ArrayList<>();
             for (int n = 1; n <= nodes; n++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                held.add(socket);
-                members.add(Member.voter("n" + n, LOOPBACK + ":" + socket.getLocalPort()));
+                members.add(Member.voter("n" + n, ports.any().toString()));
             }
             return members;
-        } finally {
-            for (ServerSocket socket : held) {
-                socket.close();
-            }
         }
     }
 

@@ -41,6 +41,8 @@ class CertsCommandTest {
         assertThat(config.clusterId()).isEqualTo("it's ours");
         assertThat(config.peerListen()).hasToString("10.0.0.2:7005");
         assertThat(config.httpListen()).hasToString("10.0.0.2:8005");
+        assertThat(config.ports().rsocket()).hasToString("10.0.0.2:9005");
+        assertThat(ran.out()).contains("Java clients: 10.0.0.1:9001,10.0.0.2:9005,[fd00::3]:9001");
         assertThat(config.initialCluster().stream().map(member -> member.id() + "=" + member.address()))
                 .containsExactly("n1=10.0.0.1:7001", "n2=10.0.0.2:7005", "n3=[fd00::3]:7001");
         SecurityFiles security = config.ports().security();
@@ -48,6 +50,13 @@ class CertsCommandTest {
         assertThat(security.peers()).isNotNull();
         assertThat(security.clients()).isNotNull();
         assertThat(security.tokens()).isEqualTo(directory.resolve("certs/n2/tokens"));
+    }
+
+    @Test
+    void theHighestPortLeavesOneForTheJavaClient() {
+        assertThat(run("n1=10.0.0.1:64535").code()).isZero();
+
+        assertThat(config("n1").ports().rsocket()).hasToString("10.0.0.1:63535");
     }
 
     @Test

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.reactorraft.server.HostPort;
-import io.reactorraft.server.Server;
 import io.reactorraft.server.ServerConfig;
+import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,7 +38,9 @@ class DemoFolderTest {
             first = folder.configs(8001);
         }
         try (DemoFolder folder = DemoFolder.open(directory, 3)) {
-            assertThat(folder.configs(8001)).isEqualTo(first);
+            assertThat(folder.configs(8001))
+                    .extracting(ServerConfig::initialCluster)
+                    .containsOnly(first.get(0).initialCluster());
         }
         assertThat(first).extracting(ServerConfig::id).containsExactly("n1", "n2", "n3");
         assertThat(first).extracting(config -> config.httpListen().port()).containsExactly(8001, 8002, 8003);
@@ -50,8 +52,30 @@ class DemoFolderTest {
     void portZeroPicksFreeOnes() {
         try (DemoFolder folder = DemoFolder.open(null, 2)) {
             assertThat(folder.configs(0))
-                    .extracting(config -> config.httpListen().port())
-                    .containsExactly(0, 0);
+                    .flatExtracting(
+                            ServerConfig::peerListen,
+                            ServerConfig::httpListen,
+                            config -> config.ports().rsocket())
+                    .doesNotHaveDuplicates()
+                    .doesNotContainNull()
+                    .doesNotContain(new HostPort("127.0.0.1", 0));
+        }
+    }
+
+    @Test
+    void thePortForTheJavaClientIsAThousandHigherIfThatIsFree() throws IOException {
+        int port = FreePorts.one();
+        HostPort wanted = new HostPort("127.0.0.1", port);
+        try (DemoFolder folder = DemoFolder.open(null, 1)) {
+            assertThat(folder.configs(port - 1000).get(0).ports().rsocket()).isEqualTo(wanted);
+            try (DemoPorts another = new DemoPorts()) {
+                another.preferably(port);
+                assertThat(folder.configs(port - 1000).get(0).ports().rsocket())
+                        .isNotNull()
+                        .isNotEqualTo(wanted);
+            }
+            assertThat(folder.configs(HostPort.MAX_PORT).get(0).ports().rsocket())
+                    .isNotNull();
         }
     }
 
@@ -69,12 +93,10 @@ class DemoFolderTest {
 
     @Test
     void theWelcomeShowsWhatToTryInTheOrderOfMembers() {
-        HostPort peer = HostPort.parse("127.0.0.1:1");
-        String text = DemoCommand.welcome(
-                List.of(
-                        new Server.Ready("n2", HostPort.parse("127.0.0.1:8002"), peer),
-                        new Server.Ready("n1", HostPort.parse("127.0.0.1:8001"), peer)),
-                directory);
+        String text;
+        try (DemoFolder folder = DemoFolder.open(directory, 2)) {
+            text = DemoCommand.welcome(folder.configs(8001), directory);
+        }
         assertThat(text)
                 .contains("2 members")
                 .contains("n1  http://127.0.0.1:8001\n  n2  http://127.0.0.1:8002")

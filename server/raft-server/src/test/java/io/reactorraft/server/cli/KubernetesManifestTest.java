@@ -75,10 +75,23 @@ class KubernetesManifestTest {
     }
 
     @Test
+    void javaClientsHaveAPortAndNamesThatHoldInEveryNamespace() throws IOException {
+        assertThat(environment)
+                .containsEntry("RAFT_RSOCKET_LISTEN", "0.0.0.0:9001")
+                .containsEntry("RAFT_RSOCKET_ADVERTISE", "$(RAFT_ID).raft-peers.$(POD_NAMESPACE).svc:9001");
+        assertThat(List.copyOf(environment.keySet()))
+                .as("Kubernetes puts in earlier variables only")
+                .containsSubsequence("POD_NAMESPACE", "RAFT_RSOCKET_ADVERTISE");
+        assertThat(document("Service raft").findValuesAsText("port")).contains("9001");
+        assertThat(Files.readString(DEPLOY.resolve("container/Containerfile"))).containsPattern("EXPOSE .*9001");
+    }
+
+    @Test
     void everyVariableIsASettingOfServe() {
         ByteArrayOutputStream help = new ByteArrayOutputStream();
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         CommandLineInterface.run(new String[] {"serve", "--help"}, Map.of(), help, nowhere);
+        environment.remove("POD_NAMESPACE"); // a part of other values
         assertThat(environment).hasSizeGreaterThan(10);
         for (String variable : environment.keySet()) {
             String flag = variable.replaceFirst("^RAFT_", "--")
