@@ -43,6 +43,8 @@ public record Alarm(Kind kind, String message) {
         /** With discovery: the list cannot be looked up, or does not name this instance. */
         NOT_LISTED,
         /** With discovery: the group has no leader, and waits for voters that are listed and do not answer. */
-        NO_MAJORITY
+        NO_MAJORITY,
+        /** With discovery: applications of different names share the group, and no cluster id says that they are meant to. */
+        MIXED_APPLICATIONS
     }
 }

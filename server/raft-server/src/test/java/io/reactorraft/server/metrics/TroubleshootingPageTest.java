@@ -19,7 +19,8 @@ class TroubleshootingPageTest {
     private static final Path ADVICE = Path.of("src/main/resources/io/reactorraft/server/page/health.js");
 
     /** A server has fixed members, and never raises these. */
-    private static final Set<Alarm.Kind> OF_DISCOVERY = Set.of(Alarm.Kind.NOT_LISTED, Alarm.Kind.NO_MAJORITY);
+    private static final Set<Alarm.Kind> OF_DISCOVERY =
+            Set.of(Alarm.Kind.NOT_LISTED, Alarm.Kind.NO_MAJORITY, Alarm.Kind.MIXED_APPLICATIONS);
 
     private static List<String> headings() {
         return Pattern.compile("(?m)^### (.+)")
