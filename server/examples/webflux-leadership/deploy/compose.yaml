@@ -1,3 +1,4 @@
+# After a change, "up" replaces all replicas at once, and the state is lost. The README shows how to keep it.
 name: webflux-leadership
 services:
   # Docker's DNS answers this name with the addresses of all running containers of the service.
@@ -7,6 +8,19 @@ services:
       dockerfile: ../deploy/Containerfile
     environment:
       SPRING_PROFILES_ACTIVE: discovery
+      # Keeps out another project that has a service of this name on a shared network.
+      REACTOR_RAFT_CLUSTER_ID: ${COMPOSE_PROJECT_NAME}
+      # A container that finds no leader does not pass for healthy.
+      REACTOR_RAFT_DISCOVERY_EARLY_READINESS: "false"
+    healthcheck:
+      test:
+        - CMD
+        - bash
+        - -c
+        - exec 3<>/dev/tcp/127.0.0.1/8080 && printf 'GET /actuator/health/readiness HTTP/1.0\r\n\r\n' >&3 && head -n 1 <&3 | grep -q ' 200'
+      interval: 5s
+      timeout: 5s
+      start_period: 3m
     deploy:
       replicas: 3
     ports:

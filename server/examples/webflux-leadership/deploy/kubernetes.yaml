@@ -43,6 +43,7 @@ spec:
       labels:
         app: leadership
     spec:
+      # Set no hostname: kube-dns gives one record for all pods that share it.
       # For preStop, running jobs, requests under way and the node: 5, 20, 30 and 8 s at most.
       terminationGracePeriodSeconds: 70
       automountServiceAccountToken: false
@@ -50,16 +51,19 @@ spec:
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
+      # Each revision is spread by itself, or a rollout may leave two voters on one machine.
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
+          matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels:
               app: leadership
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
+          matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels:
               app: leadership
@@ -70,6 +74,10 @@ spec:
           env:
             - name: SPRING_PROFILES_ACTIVE
               value: discovery
+            # A pod that finds no leader stays unready, so an old list or a firewall that rejects costs no state.
+            # Leave this out in the one rollout that adds the starter to a running application.
+            - name: REACTOR_RAFT_DISCOVERY_EARLY_READINESS
+              value: "false"
             # Empty unless the cluster copies its nodes' zones to the pods. The voters then ignore zones.
             - name: REACTOR_RAFT_DISCOVERY_ZONE
               valueFrom:
@@ -106,8 +114,10 @@ spec:
             requests:
               cpu: 250m
               memory: 512Mi
+              ephemeral-storage: 64Mi
             limits:
               memory: 512Mi
+              ephemeral-storage: 256Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -117,9 +127,11 @@ spec:
             - name: tmp
               mountPath: /tmp
       volumes:
-        # For the log, which no later process reads.
+        # For the log, which no later process reads. It counts as memory of the pod. A larger state needs more.
         - name: tmp
-          emptyDir: {}
+          emptyDir:
+            medium: Memory
+            sizeLimit: 32Mi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -127,6 +139,8 @@ metadata:
   name: leadership
 spec:
   maxUnavailable: 1
+  # A pod that is not ready must not hold up the drain of its machine.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app: leadership

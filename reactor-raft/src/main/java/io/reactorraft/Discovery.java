@@ -16,6 +16,9 @@ import reactor.core.publisher.Mono;
 @FunctionalInterface
 public interface Discovery {
 
+    /** Members that differ in this {@linkplain RaftNodeBuilder#tag tag} raise {@link Alarm.Kind#MIXED_APPLICATIONS}. */
+    String APPLICATION_TAG = "reactor-raft.application";
+
     /**
      * Lists all addresses of a DNS name, for instance those of a headless Kubernetes service with {@code publishNotReadyAddresses}. No
      * answer is cached. The hosts file counts, too, and {@code -Djdk.net.hosts.file} replaces DNS as it does in the JDK.
@@ -44,5 +47,15 @@ public interface Discovery {
      */
     default List<String> serviceNames() {
         return List.of();
+    }
+
+    /** When an instance that finds no leader in this list is ready. */
+    default ReadinessConfig readiness() {
+        return ReadinessConfig.DEFAULT;
+    }
+
+    /** The same list with another {@link #readiness}. */
+    default Discovery withReadiness(ReadinessConfig readiness) {
+        return new ConfiguredDiscovery(this, readiness);
     }
 }

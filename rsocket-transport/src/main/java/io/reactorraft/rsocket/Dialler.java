@@ -1,18 +1,22 @@
 package io.reactorraft.rsocket;
 
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.ssl.SslHandler;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.FrameGuard;
+import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.rsocket.internal.frames.KeepAlive;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.rsocket.internal.network.Loops;
+import io.reactorraft.spi.DialRefusedException;
 import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;
+import io.rsocket.exceptions.SetupException;
 import io.rsocket.transport.ClientTransport;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -20,7 +24,9 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +49,10 @@ final class Dialler {
     private static final Duration PROBED_TIMEOUT = PROBED_INTERVAL.multipliedBy(3);
 
     private static final Pattern NOT_REFUSED =
-            Pattern.compile("(?i)timed out|unreachable|cannot assign|permi(ssion|tted)|too many open files");
+            Pattern.compile("(?i)timed out|reset|unreachable|cannot assign|permi(ssion|tted)|too many open files");
+
+    /** TLS reports these as its own failures, although the other side has said nothing. */
+    private static final Pattern TLS_UNANSWERED = Pattern.compile("(?i)timed out|closed|closing");
 
     private final RSocketTransportConfig config;
     private final Loops loops;
@@ -73,15 +82,35 @@ final class Dialler {
             if (guard == null) {
                 return plain;
             }
+            AtomicReference<SslHandler> handler = new AtomicReference<>();
             Mono<? extends Connection> secured = guard.ready()
-                    .then(client.doOnChannelInit((observer, channel, remote) -> guard.guardDialled(channel, target))
+                    .then(client.doOnChannelInit((observer, channel, remote) -> {
+                                guard.guardDialled(channel, target);
+                                handler.set(channel.pipeline().get(SslHandler.class));
+                            })
                             .connect());
             return connected(secured, address, purpose)
                     .flatMap(connection -> introduced(connection, address, addressee, purpose, groupId)
+                            .onErrorMap(DialException.class, error -> afterTls(error, handler.get(), address))
                             .onErrorResume(
                                     error -> config.plainTextPeers() && error instanceof DialException,
                                     error -> plain));
         });
+    }
+
+    /** A member that does not accept the names of our certificate just closes the connection. Yet it has shown that it is there. */
+    private static DialException afterTls(DialException error, @Nullable SslHandler handler, String address) {
+        if (!error.isNobodyThere()
+                || handler == null
+                || !handler.handshakeFuture().isSuccess()) {
+            return error;
+        }
+        String why =
+                "it closed the connection after the TLS handshake. If it refuses our certificate, its log says why";
+        return new DialException(
+                "cannot reach " + address + ": " + why,
+                new HostilePeerException(HostilePeerException.Kind.SETUP, why),
+                true);
     }
 
     private Mono<FrameConnection> connected(Mono<? extends Connection> connected, String address, Purpose purpose) {
@@ -143,7 +172,8 @@ final class Dialler {
     /** Who answers has to show that it is who it says, or that it is at the host that we meant. */
     private void checkCertificate(FrameConnection connection, String id, String address) {
         if (tls != null && !tls.proves(connection, id, List.of(address))) {
-            throw new IllegalStateException(
+            throw new HostilePeerException(
+                    HostilePeerException.Kind.SETUP,
                     "its certificate names neither '" + id + "' nor this host, but " + Tls.namesOf(connection));
         }
     }
@@ -229,6 +259,25 @@ final class Dialler {
         /** Whether it was refused, or closed before the handshake was answered; else nobody knows. */
         boolean isNobodyThere() {
             return nobody;
+        }
+
+        /** What was refused; null: nothing, as far as the failure tells. */
+        DialRefusedException.@Nullable Kind refused() {
+            Throwable cause = Objects.requireNonNull(getCause());
+            if (isRefused(cause)) {
+                return DialRefusedException.Kind.CONNECTION;
+            }
+            boolean isOfHandshake = cause instanceof HostilePeerException hostile
+                    ? hostile.kind() == HostilePeerException.Kind.SETUP
+                            || (hostile.kind() == HostilePeerException.Kind.TLS
+                                    && !TLS_UNANSWERED.matcher(reason(cause)).find())
+                    : cause instanceof SetupException;
+            return isOfHandshake ? DialRefusedException.Kind.HANDSHAKE : null;
+        }
+
+        /** Of a dial that was not refused: whether the connection stood, and was closed or brought something unreadable. */
+        boolean isBrokenOff() {
+            return nobody || getCause() instanceof HostilePeerException;
         }
     }
 }

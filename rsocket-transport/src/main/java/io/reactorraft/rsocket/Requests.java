@@ -4,6 +4,7 @@ import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
+import io.reactorraft.spi.DialRefusedException;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.rsocket.exceptions.RejectedException;
 import java.nio.ByteBuffer;
@@ -66,14 +67,43 @@ final class Requests {
         }
         return wiring.dialler()
                 .dial(address, "", Purpose.REQUESTS, route.groupId())
-                .onErrorMap(error -> error instanceof Handshake.RefusedException refused
-                                && (refused.first().byPeer()
-                                        || refused.first().refusal().isNotYet())
-                        ? new NotSentException(refused.first().refusal(), String.valueOf(error.getMessage()), error)
-                        : new NotSentException(String.valueOf(error.getMessage()), error))
+                .onErrorResume(error -> explained(address, error).flatMap(Mono::error))
                 .flatMap(session -> ask(session, route, body)
                         .doFinally(signal -> session.connection().dispose()))
                 .doFinally(signal -> occasional.decrementAndGet());
+    }
+
+    /** A search for a group has to tell "nobody is there" from "somebody is there", and both from "I cannot ask". */
+    private Mono<NotSentException> explained(String address, Throwable error) {
+        String message = String.valueOf(error.getMessage());
+        if (error instanceof Handshake.RefusedException refused) {
+            Objection first = refused.first();
+            if (first.refusal().isNotYet()) {
+                return Mono.just(new NotSentException(first.refusal(), message, error));
+            }
+            Throwable cause = new DialRefusedException(DialRefusedException.Kind.HANDSHAKE, message, error);
+            return Mono.just(
+                    first.byPeer()
+                            ? new NotSentException(first.refusal(), message, cause)
+                            : new NotSentException(message, cause));
+        }
+        if (error instanceof Dialler.DialException dial) {
+            DialRefusedException.Kind kind = dial.refused();
+            if (kind != null) {
+                return Mono.just(refused(kind, message, error));
+            }
+            if (dial.isBrokenOff()) {
+                return TlsMismatch.at(address, wiring)
+                        .map(why -> refused(
+                                DialRefusedException.Kind.HANDSHAKE, "cannot reach " + address + ": " + why, error))
+                        .defaultIfEmpty(new NotSentException(message, error));
+            }
+        }
+        return Mono.just(new NotSentException(message, error));
+    }
+
+    private static NotSentException refused(DialRefusedException.Kind kind, String message, Throwable error) {
+        return new NotSentException(message, new DialRefusedException(kind, message, error));
     }
 
     private Mono<ByteBuffer> ask(WelcomedConnection session, RequestRoute route, ByteBuffer body) {

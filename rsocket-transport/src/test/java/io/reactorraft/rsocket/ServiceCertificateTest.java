@@ -3,6 +3,7 @@ package io.reactorraft.rsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Discovery;
+import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.testkit.FreePorts;
@@ -38,6 +39,10 @@ class ServiceCertificateTest {
     }
 
     private RaftNode<Void, Void> start(TlsFiles files) {
+        return start(Cluster.PATIENT.withTls(files));
+    }
+
+    private RaftNode<Void, Void> start(RSocketTransportConfig config) {
         String address = "127.0.0.1:" + FreePorts.one();
         listed.add(address);
         Discovery service = new Discovery() {
@@ -55,13 +60,36 @@ class ServiceCertificateTest {
                 .address(address)
                 .settle(Duration.ofSeconds(1))
                 .dataDir(directory)
-                .transports(() -> new RSocketTransport(Cluster.PATIENT.withTls(files)))
+                .transports(() -> new RSocketTransport(config))
                 .logStores(InMemoryLogStore::new)
                 .snapshotStores(InMemorySnapshotStore::new)
                 .build();
         nodes.add(node);
         node.start().block(Cluster.SOON);
         return node;
+    }
+
+    @Test
+    void twoRolloutsSwitchTlsOnAndTwoSwitchItOff() {
+        RSocketTransportConfig secured =
+                Cluster.PATIENT.withTls(new TestCertificates(directory, "ours").issue("ours", SERVICE));
+        RSocketTransportConfig both = secured.withPlainTextPeers(true);
+        RaftNode<Void, Void> old = start(Cluster.PATIENT);
+        old.ready().block(Cluster.SOON);
+        String founder = old.id();
+
+        for (RSocketTransportConfig config : List.of(both, secured, both, Cluster.PATIENT)) {
+            RaftNode<Void, Void> next = start(config);
+            assertThat(next.selfManaged()
+                            .orElseThrow()
+                            .groups()
+                            .map(GroupBegan::founderId)
+                            .blockFirst(Cluster.SOON))
+                    .isEqualTo(founder);
+            old.prepareToStop().then(old.stop()).block(Cluster.SOON);
+            listed.remove(old.selfManaged().orElseThrow().status().address());
+            old = next;
+        }
     }
 
     @Test
@@ -77,9 +105,10 @@ class ServiceCertificateTest {
         SelfManagedGroup outside = other.selfManaged().orElseThrow();
         Flux.interval(Duration.ofMillis(20))
                 .onBackpressureDrop()
-                .filter(tick -> !outside.status().waitsFor().isEmpty())
+                .filter(tick -> outside.status().waitsFor().stream()
+                        .anyMatch(wait -> wait.reason().contains("handshake with it is refused")))
                 .blockFirst(Cluster.SOON);
-        assertThat(outside.status().waitsFor().get(0).reason()).contains("does not answer");
+        assertThat(outside.status().readyToServe()).isFalse();
         assertThat(founder.membership().members()).hasSize(2);
     }
 }

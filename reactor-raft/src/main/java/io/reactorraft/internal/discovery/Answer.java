@@ -3,6 +3,7 @@ package io.reactorraft.internal.discovery;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.SearchNote;
+import io.reactorraft.spi.DialRefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,8 +14,30 @@ import org.jspecify.annotations.Nullable;
  *
  * @param note null: no answer
  * @param failure why there is no answer, in one line
+ * @param refused what the other side has refused; null: nothing
  */
-record Answer(String address, @Nullable SearchNote note, String failure) {
+record Answer(String address, @Nullable SearchNote note, String failure, DialRefusedException.@Nullable Kind refused) {
+
+    Answer(String address, @Nullable SearchNote note, String failure) {
+        this(address, note, failure, null);
+    }
+
+    static Answer failed(String address, Throwable error) {
+        return new Answer(
+                address,
+                null,
+                String.valueOf(error.getMessage()),
+                error.getCause() instanceof DialRefusedException cause ? cause.kind() : null);
+    }
+
+    boolean refusesHandshake() {
+        return refused == DialRefusedException.Kind.HANDSHAKE;
+    }
+
+    /** Whether nothing is known of the address, as after a timeout or a reset. */
+    boolean isUnknown() {
+        return note == null && refused == null;
+    }
 
     boolean is(SearchNote.Phase phase) {
         return note != null && note.getPhase() == phase;

@@ -134,7 +134,8 @@ final class GroupWatch {
         if (hasLeader()) {
             ledNanos = now;
             records.waivers().clear();
-            records.readiness().leaderFound();
+            records.readiness().signOfGroup();
+            records.reports().members(member.id(), member.membership().members());
             return null;
         }
         if (!hasState()) {
@@ -143,7 +144,7 @@ final class GroupWatch {
                     : new Farewell(
                             "has heard from no leader for " + JOIN_PATIENCE.toSeconds() + " s while it joined", null);
         }
-        records.readiness().noLeader();
+        records.readiness().cannotTell(); // it may be cut off with a part of the state
         return member.groupMembers().hasLostItsMajority()
                 ? new Farewell("gives its group up, because a majority of the voters is gone", null)
                 : null;

@@ -6,12 +6,13 @@ record InstanceRecords(
 
     static InstanceRecords of(Instance instance) {
         Listing listing = new Listing(instance);
+        Readiness readiness = new Readiness(instance, listing);
         return new InstanceRecords(
                 listing,
                 new Waivers(instance, listing),
-                new Readiness(instance, listing),
+                readiness,
                 new KeptMachines(instance),
-                new Reports(instance, listing),
+                new Reports(instance, listing, readiness),
                 new GroupGap());
     }
 }

@@ -20,9 +20,15 @@ final class Listing {
     /** Several times the members that a group can have. */
     static final int MAX_ADDRESSES = 1_024;
 
+    /** From readiness to a list that shows it: one for the age of the list, and one for the application's start and the probe. */
+    static final int SETTLE_TIMES_AFTER_READINESS = 2;
+
     private final Instance instance;
     private final InstanceSettings settings;
     private long startedNanos;
+    private @Nullable Long readyNanos;
+    private boolean followsReadiness;
+    private volatile long firstListedNanos;
     private volatile List<String> latest = List.of();
     private volatile @Nullable String address;
     private volatile @Nullable String failure;
@@ -91,7 +97,12 @@ final class Listing {
         latest = list;
         failure = null;
         boolean isNamed = namesThisInstance(list);
-        wasListed |= isNamed;
+        if (isNamed && !wasListed) {
+            firstListedNanos = instance.nanoTime();
+            long soon = SETTLE_TIMES_AFTER_READINESS * settings.settle().toNanos();
+            followsReadiness = readyNanos != null && firstListedNanos - readyNanos <= soon;
+            wasListed = true;
+        }
         wasOverdue |= isDue && !wasListed;
         isMissing = isDue && !isNamed;
     }
@@ -125,6 +136,30 @@ final class Listing {
         return wasOverdue;
     }
 
+    /** The instance has become ready without a group. */
+    void becameReady() {
+        readyNanos = instance.nanoTime();
+    }
+
+    /** Whether the list named this instance just when it became ready. Such a list hides those that start or stop. */
+    boolean followsReadiness() {
+        return followsReadiness;
+    }
+
+    /** Whether the list is not fit for a bootstrap by this instance. */
+    boolean bars() {
+        return wasListed ? followsReadiness : wasOverdue;
+    }
+
+    /** Whether the list has had its time to name everybody. One that comes late gets the settle time anew. */
+    boolean hasSettled() {
+        if (!wasListed) {
+            return wasOverdue;
+        }
+        return !wasOverdue
+                || instance.nanoTime() - firstListedNanos >= settings.settle().toNanos();
+    }
+
     /** What is wrong with the list. */
     Optional<Alarm> alarm() {
         String failed = failure;
@@ -137,9 +172,9 @@ final class Listing {
         }
         return alarm("is not listed: " + whatIsMissing() + " among "
                 + latest
-                + ", so this instance bootstraps no group. On Kubernetes, the service must be headless, select this pod,"
+                + ", so this instance bootstraps no group yet. On Kubernetes, the service must exist, be headless, select this pod,"
                 + " and have publishNotReadyAddresses: true. If the list names this instance by another address, set that as"
-                + " its address. Then restart the instance" + nameOfTheList());
+                + " its address" + nameOfTheList());
     }
 
     private String nameOfTheList() {

@@ -60,7 +60,7 @@ final class Questions implements Transport.Receiver {
     private Mono<Answer> ask(String address, SearchNote own) {
         return Mono.defer(() -> transport.request(group, address, bytes(own)))
                 .flatMap(bytes -> Mono.fromCallable(() -> new Answer(address, SearchNote.parseFrom(bytes), "")))
-                .onErrorResume(error -> Mono.just(new Answer(address, null, String.valueOf(error.getMessage()))))
+                .onErrorResume(error -> Mono.just(Answer.failed(address, error)))
                 .timeout(PATIENCE, Mono.empty(), instance.threads().timers())
                 .defaultIfEmpty(new Answer(address, null, "no answer within " + PATIENCE.toSeconds() + " s"));
     }

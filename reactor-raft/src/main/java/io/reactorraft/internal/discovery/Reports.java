@@ -1,7 +1,9 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Alarm;
+import io.reactorraft.Discovery;
 import io.reactorraft.DiscoveryStatus;
+import io.reactorraft.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says why the instance waits, and that two groups have met: as alarms, and in the log whenever the reason changes.
+ * Says why the instance waits, and that two groups or applications have met: as alarms, and in the log whenever the reason changes.
  *
  * <p><b>Threads.</b> The control queue; the getters on any thread.
  */
@@ -28,17 +30,20 @@ final class Reports {
 
     private final Instance instance;
     private final Listing listing;
+    private final Readiness readiness;
     private volatile List<DiscoveryStatus.Wait> waits = List.of();
     private volatile boolean waitsForSilence;
     private volatile @Nullable Alarm waiting;
     private volatile @Nullable Meeting meeting;
+    private volatile @Nullable Alarm mixed;
     private Optional<Alarm> loggedOfList = Optional.empty();
 
     private record Meeting(Alarm alarm, long nanos) {}
 
-    Reports(Instance instance, Listing listing) {
+    Reports(Instance instance, Listing listing, Readiness readiness) {
         this.instance = instance;
         this.listing = listing;
+        this.readiness = readiness;
     }
 
     /**
@@ -56,6 +61,9 @@ final class Reports {
         if (addresses.size() > MAX_EXPLAINED) {
             sentences.add("It waits for " + (addresses.size() - MAX_EXPLAINED) + " more addresses.");
         }
+        if (!readiness.reason().isEmpty()) {
+            sentences.add(readiness.reason());
+        }
         Alarm now = new Alarm(Alarm.Kind.NOT_FOUNDED, String.join(" ", sentences));
         if (!now.equals(waiting)) {
             if (isExpected) {
@@ -66,6 +74,7 @@ final class Reports {
         }
         waits = List.copyOf(addresses);
         waiting = now;
+        mixed = null;
         waitsForSilence = !isExpected;
     }
 
@@ -82,6 +91,28 @@ final class Reports {
             now.ifPresent(alarm -> LOG.warn("{} {}", instance.logPrefix(id), alarm.message()));
         }
         loggedOfList = now;
+    }
+
+    /** Web and worker instances may share a group on purpose, so nobody is refused. Members without the tag do not count. */
+    void members(String id, List<Member> members) {
+        List<String> names = members.stream()
+                .flatMap(member -> Stream.ofNullable(member.tags().get(Discovery.APPLICATION_TAG)))
+                .distinct()
+                .sorted()
+                .toList();
+        Alarm now = names.size() < 2
+                ? null
+                : new Alarm(
+                        Alarm.Kind.MIXED_APPLICATIONS,
+                        "the applications " + names
+                                + " form one group, and share its state and its locks. If they are meant to, set"
+                                + " their cluster id to its present value, '"
+                                + instance.settings().clusterId()
+                                + "'. Otherwise give each a discovery name and a cluster id of its own");
+        if (now != null && !now.equals(mixed)) {
+            LOG.warn("{}: {}", instance.logPrefix(id), now.message());
+        }
+        mixed = now;
     }
 
     /** {@code outcome} says what becomes of the two groups. */
@@ -111,7 +142,7 @@ final class Reports {
     }
 
     List<Alarm> alarms() {
-        return Stream.of(listing.alarm(), Optional.ofNullable(waiting), twoGroups())
+        return Stream.of(listing.alarm(), Optional.ofNullable(waiting), twoGroups(), Optional.ofNullable(mixed))
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -88,6 +88,9 @@ final class Search {
 
     /** Another instance has asked this one. */
     void askedBy(SearchNote asker) {
+        if (asker.getHasLeader()) {
+            records.readiness().signOfGroup();
+        }
         if (asker.getPhase() == SearchNote.Phase.MEMBER && callers.size() < MAX_CALLERS) {
             callers.add(asker.getAddress());
         }
@@ -103,12 +106,12 @@ final class Search {
         Decision decision =
                 Answer.youngestGroup(all).map(group -> join(group, all)).orElse(null);
         if (decision != null) {
-            records.readiness().leaderFound();
+            records.readiness().signOfGroup();
         } else {
-            records.readiness().noLeader();
             List<Answer> answers = all.stream()
                     .filter(each -> !records.waivers().excuses(each))
                     .toList();
+            records.readiness().noLeader(isListed, answers);
             if (!rule.allows(self, isListed, answers, instance.nanoTime())) {
                 report(self, answers);
                 return null;
@@ -152,9 +155,9 @@ final class Search {
                     + instance.settings().settle().toSeconds()
                     + " s before it agrees to a bootstrap. No action is needed for that.";
         }
-        if (self.getRank().getBarred()) {
-            return "The list did not name it within its settle time, so it bootstraps no group. On Kubernetes, set"
-                    + " publishNotReadyAddresses: true in the service. Then restart the instance.";
+        if (self.getRank().getBarred() && records.listing().followsReadiness()) {
+            return "The list named it only when it became ready, so it bootstraps no group. On Kubernetes, the service needs"
+                    + " publishNotReadyAddresses: true. Once it has that, restart one instance.";
         }
         return allAgree && rule.isLate(instance.nanoTime())
                 ? "The look-up and the questions take too long for a bootstrap. Check how fast the discovery answers."
@@ -164,12 +167,21 @@ final class Search {
     private static String reason(Answer answer) {
         SearchNote note = answer.note();
         String waive = " stop waiting for it (" + Advice.bootstrapWithout(answer.address()) + ").";
+        if (answer.refusesHandshake()) {
+            return "is listed, and the handshake with it is refused (" + answer.failure()
+                    + "). Give both instances the same"
+                    + " cluster id and TLS settings that fit, or undo the rollout. If it belongs to another application, give each"
+                    + " a discovery name of its own.";
+        }
         if (note == null) {
             return "is listed and does not answer (" + answer.failure() + "). If an instance runs there, let the others"
-                    + " reach its port. If its machine is off, delete the pod, or" + waive;
+                    + " reach its port. If its machine is off, take it off the list (kubectl delete pod NAME --force), or"
+                    + waive;
         }
         return switch (note.getPhase()) {
-            case NOT_YET -> "has not been without a group for its settle time yet. If it keeps restarting," + waive;
+            case NOT_YET ->
+                "has not been without a group for its settle time yet. If it keeps restarting, repair or remove it, or"
+                        + waive;
             case SEARCHES -> "ranks better, and bootstraps the group. If that takes long, see its health.";
             case JOINS -> "is bootstrapping or joining a group. No action is needed.";
             case MEMBER -> "belongs to a group that this instance cannot join now. If that takes long, see its health.";

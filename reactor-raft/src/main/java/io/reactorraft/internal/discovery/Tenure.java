@@ -97,8 +97,11 @@ final class Tenure<C, R> {
     Mono<MemberResources> open(long settledNanos) {
         rule = new BootstrapRule(settledNanos, instance.settings().settle());
         Mono<String> address = Mono.fromSupplier(records.listing()::address);
-        Mono<String> lookedUp =
-                records.listing().lookUp().then(address).switchIfEmpty(Mono.fromRunnable(this::waitsToBeListed));
+        Mono<String> lookedUp = records.listing()
+                .lookUp()
+                .doOnNext(list -> records.readiness().cannotTell())
+                .then(address)
+                .switchIfEmpty(Mono.fromRunnable(this::waitsToBeListed));
         return address.switchIfEmpty(lookedUp.repeatWhenEmpty(rounds ->
                         rounds.concatMap(round -> instance.pause(Search.PAUSE).thenReturn(round))))
                 .flatMap(own -> {
@@ -248,7 +251,7 @@ final class Tenure<C, R> {
 
     private SearchNote note() {
         Program program = machines.program();
-        boolean isBarred = records.listing().wasOverdue() && owner.highestTerm() == 0;
+        boolean isBarred = records.listing().bars() && owner.highestTerm() == 0;
         SearchNote.Builder note = SearchNote.newBuilder()
                 .setPhase(toldPhase())
                 .setAddress(Objects.requireNonNull(records.listing().address()))
@@ -294,9 +297,8 @@ final class Tenure<C, R> {
         if (begun == null || resources == null) {
             return DiscoveryStatus.Phase.UNLISTED;
         }
-        // The rank is final only once the list has named the instance, or has failed to.
-        boolean isRanked = records.listing().wasListed() || records.listing().wasOverdue();
-        return isRanked && begun.hasSettled(instance.nanoTime())
+        // The rank may change until the list has settled.
+        return records.listing().hasSettled() && begun.hasSettled(instance.nanoTime())
                 ? DiscoveryStatus.Phase.SEARCHING
                 : DiscoveryStatus.Phase.SETTLING;
     }

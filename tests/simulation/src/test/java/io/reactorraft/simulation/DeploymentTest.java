@@ -3,6 +3,7 @@ package io.reactorraft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.simulation.deployment.DeploymentRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -53,14 +54,25 @@ class DeploymentTest {
     /** Each bug has all classes loaded once more, so a short campaign tries one. */
     @Test
     void theWeakeningsOfTheBootstrapAreNoticed() {
-        List<String> bugs = Campaigns.areFull() ? List.of("B01", "B02", "B03", "B04", "B05", "B06") : List.of("B03");
+        areNoticed(
+                "two groups",
+                Campaigns.areFull() ? List.of("B01", "B02", "B03", "B04", "B05", "B06", "B12") : List.of("B03"));
+    }
+
+    @FullCampaign
+    @Test
+    void theWeakeningsOfReadinessAndALastingBarAreNoticed() {
+        areNoticed("", List.of("B07", "B08", "B09", "B10", "B11"));
+    }
+
+    private void areNoticed(String violation, List<String> bugs) {
         List<String> arguments = new ArrayList<>(List.of("bugs", "--no-control", "--seeds", "200"));
         arguments.addAll(List.of("--patches", "seeded-bugs", "--sources", "../../reactor-raft/src/main/java"));
         arguments.addAll(bugs);
 
         assertThat(run(arguments.toArray(String[]::new))).as("%s", out).isZero();
         bugs.forEach(bug ->
-                assertThat(out.toString()).containsPattern(bug + ": simulation deployment seed \\d+: .*two groups"));
+                assertThat(out.toString()).containsPattern(bug + ": simulation deployment seed \\d+: .*" + violation));
     }
 
     private int run(String... arguments) {

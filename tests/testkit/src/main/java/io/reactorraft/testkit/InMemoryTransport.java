@@ -7,6 +7,7 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.Standing;
+import io.reactorraft.spi.DialRefusedException;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.Transport;
 import java.nio.ByteBuffer;
@@ -359,11 +360,15 @@ public final class InMemoryTransport implements Transport {
         Identity self = identity();
         Identity identity = other == null ? null : other.identity();
         if (self == null
-                || other == null
-                || identity == null
-                || !self.clusterId().equals(identity.clusterId())
-                || network.isCut(self.self().getId(), identity.self().getId())) {
+                || (identity != null
+                        && network.isCut(self.self().getId(), identity.self().getId()))) {
             return Mono.error(new NotSentException("cannot reach " + whom));
+        }
+        if (other == null || identity == null || !self.clusterId().equals(identity.clusterId())) {
+            DialRefusedException.Kind kind =
+                    identity == null ? DialRefusedException.Kind.CONNECTION : DialRefusedException.Kind.HANDSHAKE;
+            return Mono.error(new NotSentException(
+                    "cannot reach " + whom, new DialRefusedException(kind, "cannot reach " + whom, null)));
         }
         Receiver receiver = other.receivers.get(groupId);
         if (receiver == null) {

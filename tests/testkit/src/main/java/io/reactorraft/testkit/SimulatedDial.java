@@ -12,6 +12,9 @@ final class SimulatedDial {
     private static final long CONNECT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long HANDSHAKE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    static final Failure PORT_CLOSED = new Failure("connection refused", true, null, false);
+    static final Failure UNTRUSTED = new Failure("its certificate is of another authority", false, null, false);
+
     private final DiallingGroup caller;
     private final SimulatedProcess process;
     private final String addressee;
@@ -47,10 +50,12 @@ final class SimulatedDial {
         process.after(process.network().travel(), () -> {
             SimulatedProcess other = process.network().at(address);
             DiallingTransport answerer = other == null || !process.reaches(other) ? null : other.listener();
-            if (answerer != null) {
+            if (answerer != null && !process.trusts(answerer.process())) {
+                fail(UNTRUSTED);
+            } else if (answerer != null) {
                 greet(answerer.group(caller.id()), forMessages);
             } else if (other != null && process.isRefusedBy(other)) {
-                fail(new Failure("connection refused", true, null, false));
+                fail(PORT_CLOSED);
             } else {
                 process.after(CONNECT_LIMIT_NANOS, () -> fail(new Failure("connection timed out", false, null, false)));
             }

@@ -28,6 +28,7 @@ public final class SimulatedProcess {
     private @Nullable DiallingTransport listener;
     private int side;
     private boolean rejects;
+    private int authority;
     private boolean hasVanished;
 
     SimulatedProcess(String address, long skewMillis, VirtualTime time, AddressSpace network, Dice dice) {
@@ -131,6 +132,15 @@ public final class SimulatedProcess {
     public void moveTo(int side, boolean rejects) {
         this.side = side;
         this.rejects = rejects;
+    }
+
+    /** Processes with different authorities refuse each other's handshakes. All begin with authority 0. */
+    public void trust(int authority) {
+        this.authority = authority;
+    }
+
+    boolean trusts(SimulatedProcess other) {
+        return authority == other.authority;
     }
 
     boolean reaches(SimulatedProcess other) {

@@ -1,5 +1,6 @@
 package io.reactorraft.testkit;
 
+import io.reactorraft.spi.DialRefusedException;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.spi.Transport.Receiver;
 import io.reactorraft.spi.Transport.Refusal;
@@ -47,6 +48,12 @@ final class SimulatedRequest<T> {
     private static NotSentException notSent(String address, SimulatedDial.Failure failure) {
         Refusal refusal = failure.refusal();
         String reason = "cannot reach " + address + ": " + failure.reason();
+        if (failure.equals(SimulatedDial.PORT_CLOSED) || failure.equals(SimulatedDial.UNTRUSTED)) {
+            DialRefusedException.Kind kind = failure.isNobodyThere()
+                    ? DialRefusedException.Kind.CONNECTION
+                    : DialRefusedException.Kind.HANDSHAKE;
+            return new NotSentException(reason, new DialRefusedException(kind, reason, null));
+        }
         return refusal != null && (failure.isByPeer() || refusal.isNotYet())
                 ? new NotSentException(refusal, reason, new Unanswered(reason))
                 : new NotSentException(reason);

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import reactor.core.publisher.Mono;
 
@@ -29,6 +30,8 @@ final class AddressList {
     private Age age = Age.ANY;
     private long slowestMillis = 2;
     private BiPredicate<String, String> hides = (asker, address) -> false;
+    private BiFunction<String, Set<String>, Set<String>> view = (asker, whole) -> whole;
+    private boolean isDown;
 
     /** How old the answers are. */
     enum Age {
@@ -85,6 +88,28 @@ final class AddressList {
         hides = hidden;
     }
 
+    /** Each asker sees this part of its answer, until {@link #mend}. Two groups must not follow from that. */
+    void show(BiFunction<String, Set<String>, Set<String>> part) {
+        view = part;
+    }
+
+    /** Every look-up fails, until {@link #mend}. */
+    void fail() {
+        isDown = true;
+    }
+
+    void mend() {
+        view = (asker, whole) -> whole;
+        isDown = false;
+    }
+
+    /** Whether even the oldest answer names all that are listed now. */
+    boolean isUpToDate() {
+        return Objects.requireNonNull(history.floorEntry(world.now() - oldestNanos()))
+                .getValue()
+                .containsAll(listed);
+    }
+
     /** Runs the task once, while the next look-up of the instance at this address is under way. */
     void duringNextLookUp(String address, Runnable task) {
         afterLookUp.put(address, task);
@@ -94,7 +119,7 @@ final class AddressList {
         boolean lags = world.percent(50);
         return () -> Mono.create(sink -> {
             Set<String> answer = answerTo(process.address(), lags);
-            boolean fails = world.percent(2);
+            boolean fails = world.percent(2) || isDown;
             Long slow = slowMillis.get(process.address());
             Runnable answers = () -> {
                 if (fails) {
@@ -126,7 +151,7 @@ final class AddressList {
             answer = new TreeSet<>(answer);
             answer.removeIf(address -> hides.test(asker, address));
         }
-        return answer;
+        return view.apply(asker, answer);
     }
 
     private long oldestNanos() {

@@ -6,6 +6,7 @@ import io.reactorraft.testkit.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Starts and stops instances as the controller of a Deployment does, and keeps the list true: an address is listed from before its process
@@ -14,6 +15,7 @@ import java.util.List;
 final class Controller {
     private static final long LONGEST_DRAIN_MILLIS = 3_000;
     private static final long LONGEST_UNLISTING_MILLIS = 2_000;
+    private static final long LONGEST_ROUND_MILLIS = 7_000;
 
     private final Stage stage;
     private final SimulatedWorld world;
@@ -24,6 +26,8 @@ final class Controller {
     private int started;
     private int replicas;
     private int side;
+    private Consumer<SimulatedProcess> obstacle = process -> {};
+    private long obstructedUntilNanos;
 
     Controller(Stage stage, Checks checks, AddressList list) {
         this.stage = stage;
@@ -39,6 +43,16 @@ final class Controller {
     /** New instances start on this side of a partition. */
     void startOnSide(int newSide) {
         side = newSide;
+    }
+
+    /** For so long, this is done to each new process, and a rollout may stand still. */
+    void obstruct(long millis, Consumer<SimulatedProcess> newObstacle) {
+        obstacle = newObstacle;
+        obstructedUntilNanos = world.now() + Stage.nanos(millis);
+    }
+
+    private boolean isObstructed() {
+        return world.now() < obstructedUntilNanos;
     }
 
     Instance start() {
@@ -62,6 +76,9 @@ final class Controller {
         SimulatedProcess process = world.newProcess(
                 address, world.percent(50) ? world.between(-skew, skew) : world.oneOf(List.of(-skew, skew)));
         process.moveTo(side, false);
+        if (isObstructed()) {
+            obstacle.accept(process);
+        }
         list.add(address);
         Instance instance = new Instance(
                 new Instance.Pod("p" + ++started, process, zone, list.discoveryOf(process), metrics), stage, checks);
@@ -153,7 +170,10 @@ final class Controller {
             while (stage.staying().size() < replicas + Math.min(surge, old.size())) {
                 start();
             }
-            if (!stage.await(2 * stage.setup().settleMillis(), () -> countReady() > replicas - unavailable)) {
+            long heldUpMillis =
+                    isObstructed() ? (obstructedUntilNanos - world.now()) / Stage.nanos(1) + LONGEST_ROUND_MILLIS : 0;
+            if (!stage.await(
+                    heldUpMillis + 2 * stage.setup().settleMillis(), () -> countReady() > replicas - unavailable)) {
                 world.violation("the rollout hangs: " + stage.staying());
             }
             stage.passUpTo(1_000);

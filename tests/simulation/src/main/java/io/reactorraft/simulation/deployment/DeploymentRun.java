@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One seed. Instances bootstrap a group, and go through a few plans and faults. After each of them the group has to be whole again. In every
- * fifth seed the list lies at the end.
+ * fifth seed the list lies at the end, and in another fifth a rollout meets one of the {@link Obstacles}.
  */
 public final class DeploymentRun {
     private static final long LONGEST_REST_MILLIS = 2_000;
@@ -21,6 +21,7 @@ public final class DeploymentRun {
     private final Controller controller;
     private final Recovery recovery;
     private final Faults faults;
+    private final Obstacles obstacles;
 
     /**
      * How a run went.
@@ -36,12 +37,13 @@ public final class DeploymentRun {
 
     private DeploymentRun(SimulatedWorld world, long seed) {
         this.world = world;
-        this.stage = new Stage(world, Setup.any(world, Races.needsOldLists(seed)));
+        this.stage = new Stage(world, Setup.any(world, Races.needsOldLists(seed), seed % 3 != 0));
         this.checks = Checks.of(stage);
         this.list = new AddressList(stage);
         this.controller = new Controller(stage, checks, list);
         this.recovery = new Recovery(stage, checks.holders());
         this.faults = new Faults(stage, controller, recovery);
+        this.obstacles = new Obstacles(stage, controller, list);
     }
 
     /** Runs the seed on the caller's thread. {@code story} is told every step; null: nobody is. */
@@ -62,6 +64,8 @@ public final class DeploymentRun {
         if (Races.isIn(seed)) {
             new Races(stage, controller, list, faults).run(seed);
             controller.scaleTo(stage.staying().size());
+        } else if (seed % 25 == 6 || seed % 25 == 16) {
+            obstacles.startBeforeTheList();
         } else {
             anyList();
             controller.scaleTo((int) world.between(1, Math.min(largest, 15)));
@@ -75,7 +79,11 @@ public final class DeploymentRun {
         for (int left = lies ? 1 : 2; left > 0 && !world.hasEnded(); left--) {
             anyList();
             stage.passUpTo(LONGEST_REST_MILLIS);
-            anyStep(largest);
+            if (seed % 5 == 2 && left == 1) {
+                plannedRollout(() -> obstacles.holdUp(this::roll));
+            } else {
+                anyStep(largest);
+            }
         }
         if (lies && !world.hasEnded()) {
             new Lies(stage, controller, list, faults, recovery).splitAndMeet();
@@ -88,7 +96,7 @@ public final class DeploymentRun {
 
     private void anyStep(int largest) {
         switch ((int) world.between(0, 11)) {
-            case 0, 1 -> planned(this::roll);
+            case 0, 1 -> plannedRollout(this::roll);
             case 2, 3 -> planned(() -> controller.scaleTo((int) world.between(1, largest)));
             case 4 -> survive(faults::loseMinority);
             case 5, 6 -> suffer(faults::loseMajority);
@@ -102,6 +110,14 @@ public final class DeploymentRun {
         int replicas = controller.replicas();
         int surge = world.percent(50) ? (replicas + 3) / 4 : replicas;
         controller.roll(stage.staying(), surge, world.percent(70) ? replicas / 4 : replicas - 1);
+    }
+
+    /** Early readiness needs lists that name the members, as the manual says. */
+    private void plannedRollout(Runnable rollout) {
+        if (stage.setup().isEarly()) {
+            stage.await(stage.setup().settleMillis(), list::isUpToDate);
+        }
+        planned(rollout);
     }
 
     private void planned(Runnable plan) {

@@ -5,6 +5,7 @@ import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
+import io.reactorraft.ReadinessConfig;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.VirtualInstance;
 import io.reactorraft.coordination.Coordination;
@@ -61,7 +62,8 @@ final class Instance {
         this.node = VirtualInstance.create(
                 process,
                 new VirtualInstance.Settings(
-                        pod.discovery,
+                        pod.discovery.withReadiness(
+                                new ReadinessConfig(setup.isEarly(), Duration.ofMillis(setup.patienceMillis()))),
                         pod.zone.isEmpty() ? Map.of() : Map.of("zone", pod.zone),
                         setup.config(),
                         Duration.ofMillis(setup.settleMillis()),

@@ -10,6 +10,8 @@ public enum Reached {
     GRANT(500),
     PLANNED_STOP(100),
     ROLLOUT(15),
+    ROLLOUT_HELD_UP(10),
+    LATE_LIST(4),
     KILL(50),
     PAUSE(10),
     PARTITION(15),

@@ -10,13 +10,14 @@ import java.util.List;
  *
  * @param zones how many there are; 0: instances have none
  * @param largestSkewMillis by how much a clock may be ahead or behind
+ * @param isEarly whether instances have early readiness, as by default
  */
-record Setup(long settleMillis, int maxVoters, int zones, long largestSkewMillis, RaftConfig config) {
+record Setup(long settleMillis, int maxVoters, int zones, long largestSkewMillis, boolean isEarly, RaftConfig config) {
     /** A list may be as old as the settle time, less this. */
     private static final long MARGIN_MILLIS = 5_000;
 
     /** Most seeds settle sooner than the default of 40 s, since waiting costs events. Clocks differ by less than half of that time. */
-    static Setup any(SimulatedWorld world, boolean needsOldLists) {
+    static Setup any(SimulatedWorld world, boolean needsOldLists, boolean isEarly) {
         long settle =
                 needsOldLists || world.percent(12) ? 40_000 : world.oneOf(List.of(7_000L, 7_000L, 10_000L, 18_000L));
         return new Setup(
@@ -24,11 +25,17 @@ record Setup(long settleMillis, int maxVoters, int zones, long largestSkewMillis
                 world.percent(80) ? 5 : 3,
                 world.oneOf(List.of(0, 0, 2, 3)),
                 world.percent(70) ? settle / 4 - 500 : 0,
+                isEarly,
                 RaftConfig.defaults()
                         .withHeartbeatInterval(Duration.ofMillis(world.percent(25) ? 100 : 333))
                         .withSnapshotEntries(world.oneOf(List.of(0, 0, 20)))
                         .withKeepEntries(world.oneOf(List.of(2, 5_000)))
                         .withLeaseReads(world.percent(15)));
+    }
+
+    /** Shorter than the default, since waiting costs events. */
+    long patienceMillis() {
+        return 2 * settleMillis + 20_000;
     }
 
     long oldestListMillis() {

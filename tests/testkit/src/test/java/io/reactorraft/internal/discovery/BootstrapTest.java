@@ -23,6 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 @DisplayName("Instances with a discovery")
@@ -89,7 +91,10 @@ class BootstrapTest {
                 .noneMatch(Pod::leads)
                 .allMatch(pod -> pod.group().status().readyToServe());
         assertThat(worse.alarm(Alarm.Kind.NOT_FOUNDED))
-                .contains("10.9.9.9:7001 is listed and does not answer", "bootstrapWithout(\"10.9.9.9:7001\")");
+                .contains(
+                        "10.9.9.9:7001 is listed and does not answer",
+                        "--force",
+                        "bootstrapWithout(\"10.9.9.9:7001\")");
         assertThatThrownBy(() -> pods.await(worse.node.propose("early")))
                 .cause()
                 .isInstanceOf(RaftException.NotLeader.class)
@@ -156,7 +161,9 @@ class BootstrapTest {
         pods.listed.clear();
         pods.start(pod);
 
-        pods.pass(Deployment.SETTLE.minusSeconds(1));
+        pods.pass(Deployment.SETTLE
+                .multipliedBy(Readiness.PATIENCE_IN_SETTLE_TIMES)
+                .minusSeconds(1));
         assertThat(pod.group().status().readyToServe()).isFalse();
         pods.until(() -> pod.group().status().readyToServe());
         assertThat(pod.alarm(Alarm.Kind.NOT_LISTED)).contains(pod.address, "publishNotReadyAddresses");
@@ -165,6 +172,42 @@ class BootstrapTest {
 
         assertThat(pod.leads()).isFalse();
         assertThat(pod.alarm(Alarm.Kind.NOT_FOUNDED)).contains("publishNotReadyAddresses");
+    }
+
+    /** Before the instance is ready, and long after. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, Readiness.PATIENCE_IN_SETTLE_TIMES + Listing.SETTLE_TIMES_AFTER_READINESS + 1})
+    void whoseListComesLateSettleAnew(int settleTimes) {
+        Pod pod = pods.add(1);
+        pods.listed.clear();
+        pods.start(pod);
+        pods.pass(Deployment.SETTLE.multipliedBy(settleTimes));
+
+        pods.listed.add(pod.address);
+
+        pods.pass(Deployment.SETTLE.minusMillis(1));
+        assertThat(pod.leads()).isFalse();
+        pods.until(pod::leads);
+        assertThat(pod.node.status().alarms()).isEmpty();
+    }
+
+    @Test
+    void ofDifferentApplicationsRaiseAnAlarmWhileTheyShareAGroup() {
+        pods.bootstrap(1); // names no application, as earlier releases do
+        pods.tags = Map.of(Discovery.APPLICATION_TAG, "orders");
+        Pod orders = pods.start();
+        pods.pass(Deployment.SETTLE);
+        assertThat(orders.node.status().alarms()).isEmpty();
+
+        pods.tags = Map.of(Discovery.APPLICATION_TAG, "billing");
+        Pod billing = pods.start();
+        pods.pass(Deployment.SETTLE);
+        assertThat(pods.pods)
+                .allSatisfy(pod ->
+                        assertThat(pod.alarm(Alarm.Kind.MIXED_APPLICATIONS)).contains("[billing, orders]", "'test'"));
+
+        pods.await(billing.node.stop());
+        pods.until(() -> orders.node.status().alarms().isEmpty());
     }
 
     @Test

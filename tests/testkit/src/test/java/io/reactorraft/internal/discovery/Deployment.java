@@ -9,6 +9,7 @@ import io.reactorraft.GroupBegan;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
+import io.reactorraft.ReadinessConfig;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.state.Machines;
@@ -65,6 +66,9 @@ final class Deployment {
     final Map<String, List<String>> savedFiles = new TreeMap<>();
     final Map<Metric, Long> counts = new EnumMap<>(Metric.class);
     int maxVoters = 3;
+    String clusterId = "test";
+    Map<String, String> tags = Map.of();
+    ReadinessConfig readiness = ReadinessConfig.DEFAULT;
     Supplier<Map<String, StateMachine<?, ?>>> parts = Map::of;
     private final InMemoryNetwork network = new InMemoryNetwork(time, 1);
     private final Set<Pod> isolated = new LinkedHashSet<>();
@@ -97,13 +101,14 @@ final class Deployment {
         }
 
         private InstanceSettings settings(@Nullable String own, @Nullable String listen) {
+            Discovery present = () -> list.addresses();
             return new InstanceSettings(
-                    "test",
+                    clusterId,
                     "default",
-                    () -> list.addresses(),
+                    present.withReadiness(readiness),
                     own,
                     listen,
-                    Map.of(),
+                    tags,
                     RaftConfig.defaults(),
                     SETTLE,
                     maxVoters,
@@ -147,6 +152,10 @@ final class Deployment {
 
         SelfManagedGroup group() {
             return node.selfManaged().orElseThrow();
+        }
+
+        boolean isReady() {
+            return group().status().readyToServe();
         }
 
         boolean leads() {

@@ -18,7 +18,8 @@ public final class ActuatorProcedures implements Procedures {
     @Override
     public String bootstrapWithout(String address) {
         // An IPv6 address has brackets, which a path may not have.
-        return "POST /actuator/raft/bootstrap-without/"
+        return "only where the web server is up, the endpoint is exposed and management.endpoint.raft.access is unrestricted:"
+                + " POST /actuator/raft/bootstrap-without/"
                 + address.replace("[", "%5B").replace("]", "%5D");
     }
 

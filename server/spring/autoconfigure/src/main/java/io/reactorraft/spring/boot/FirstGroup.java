@@ -80,8 +80,17 @@ final class FirstGroup {
      * until the runners of this instance have ended.
      */
     Mono<Void> forRunners() {
+        if (node.selfManaged().filter(group -> isUnlisted(group.status())).isPresent()) {
+            LOG.warn(
+                    "The runners go on, since the discovery does not list this instance. It may list ready instances only");
+            return Mono.empty();
+        }
         Mono<Void> deadlock = node.selfManaged().map(FirstGroup::longSilence).orElse(Mono.never());
         return node.ready().or(deadlock).timeout(limit, Mono.empty()).onErrorComplete();
+    }
+
+    private static boolean isUnlisted(DiscoveryStatus status) {
+        return status.group() == null && status.listed().stream().noneMatch(each -> each.equals(status.address()));
     }
 
     private static Mono<Void> longSilence(SelfManagedGroup group) {

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.Ending;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
@@ -186,8 +187,8 @@ final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
     }
 
     /**
-     * With discovery, waits until this instance is listed, and has caught up if there is a leader. A rollout would otherwise stop the last
-     * instance that has the state. A bootstrap is not waited for: old instances that never answer would hold the rollout up for ever.
+     * With discovery, waits until a rollout may go on. The search for a group has its own patience, which a restart would begin anew. So the
+     * time limit counts only while the instance takes over the state.
      */
     void awaitReadyToServe() {
         SelfManagedGroup group = node.selfManaged().orElse(null);
@@ -196,10 +197,17 @@ final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
         }
         Flux.interval(Duration.ZERO, LOOK)
                 .onBackpressureDrop()
-                .filter(look -> group.status().readyToServe() || shutdown.hasBegun() || ended != null)
+                .map(look -> group.status())
+                .takeWhile(status -> !status.readyToServe() && !shutdown.hasBegun() && ended == null)
+                .filter(status -> status.phase() == DiscoveryStatus.Phase.JOINING
+                        || status.phase() == DiscoveryStatus.Phase.MEMBER)
+                .skip(timeouts.start().dividedBy(LOOK))
                 .next()
-                .timeout(timeouts.start(), Mono.error(() -> notReady(group)))
+                .flatMap(late -> Mono.error(notReady(group)))
                 .block();
+        if (ended != null && !group.status().readyToServe()) {
+            throw new IllegalStateException("This instance cannot become ready: " + ended);
+        }
     }
 
     private InvalidRaftPropertyException notReady(SelfManagedGroup group) {
@@ -207,7 +215,7 @@ final class NodeRunner implements Runner, SmartLifecycle, DisposableBean {
                 "reactor-raft.start-timeout",
                 "this instance is not ready after " + timeouts.start() + ": "
                         + DiscoveryReport.reason(group.status(), node.status().alarms()),
-                "Remove that cause. If the state takes longer to copy, or reactor-raft.discovery.settle is longer, give the start more time.");
+                "Remove that cause. If the state takes longer to copy, give the start more time.");
     }
 
     FirstGroup firstGroup() {

@@ -35,6 +35,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.support.GenericApplicationContext;
@@ -161,14 +162,20 @@ class DiscoveryTest {
     @Test
     void instancesWithOneCertificateBootstrapJoinAndLeaveInOrder() throws Exception {
         shareOneCertificate();
+        properties.add("spring.application.name=orders");
         Pod first = bootstrapWithoutASilentAddress();
         first.node.propose(5L).block(Soon.LIMIT);
 
+        properties.add("spring.application.name=billing");
         Pod second = start(freeAddress());
         assertThat(second.context.getBean(Total.class).value())
                 .as("the state of an instance that is ready")
                 .isEqualTo(5);
+        properties.addAll(List.of("spring.application.name=worker", "reactor-raft.cluster-id=orders-raft"));
         Pod third = start(freeAddress());
+        Soon.until(
+                "an alarm names the applications that have no cluster id",
+                () -> String.valueOf(third.health().details().get("alarms")).contains("[billing, orders]"));
         Soon.until("three voters", () -> third.voters().size() == 3 && !third.witness.groups.isEmpty());
         assertThat(third.witness.groups).singleElement().matches(group -> !group.byThisInstance());
 
@@ -183,6 +190,40 @@ class DiscoveryTest {
                 .orElseThrow();
         pods.remove(leader);
         stopsInOrder(leader, pods.get(0));
+    }
+
+    @Test
+    void anInstanceThatIsRefusedOutlastsItsStartTimeoutUnreadyAndSaysWhy() throws Exception {
+        InMemoryNetwork network = new InMemoryNetwork(Schedulers.parallel(), 1);
+        beans = context -> context.registerBean(
+                RaftNodeBuilderCustomizer.class, () -> builder -> builder.transports(network::transport));
+        String address = network.freeAddress();
+        Pod old = start(address);
+        CompletableFuture<NodeRunner> runner = new CompletableFuture<>();
+        beans = beans.andThen(context -> context.addApplicationListener(event -> {
+            if (event instanceof ApplicationStartedEvent) {
+                runner.complete(context.getBean(NodeRunner.class));
+            }
+        }));
+        properties.addAll(List.of("reactor-raft.cluster-id=other", "reactor-raft.start-timeout=3s"));
+
+        CompletableFuture<Pod> ready =
+                CompletableFuture.supplyAsync(() -> start(network.freeAddress()), task -> new Thread(task).start());
+
+        try {
+            assertThat(runner).succeedsWithin(Soon.LIMIT);
+            runner.join().firstGroup().over().block(Soon.LIMIT); // the start-timeout has passed
+            Soon.until(
+                    "the cause",
+                    () -> String.valueOf(runner.join().health().details().get("reason"))
+                            .contains("not ready while a handshake is refused"));
+            assertThat(runner.join().health().status()).isEqualTo(HealthReport.Status.OUT_OF_SERVICE);
+            assertThat(ready).isNotDone();
+        } finally {
+            old.context.close();
+            listed.remove(address);
+        }
+        assertThat(ready).succeedsWithin(Soon.LIMIT);
     }
 
     private Pod bootstrapWithoutASilentAddress() throws Exception {

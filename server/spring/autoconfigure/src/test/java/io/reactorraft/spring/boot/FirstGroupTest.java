@@ -2,9 +2,11 @@ package io.reactorraft.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,11 +54,33 @@ class FirstGroupTest {
         afterAMinute().thenAwait(LIMIT.minusMinutes(1)).expectComplete().verify(Soon.LIMIT);
     }
 
+    private SelfManagedGroup groupThatLists(String address) {
+        SelfManagedGroup group = Mockito.mock(SelfManagedGroup.class);
+        Mockito.when(group.status())
+                .thenReturn(new DiscoveryStatus(
+                        DiscoveryStatus.Phase.SEARCHING,
+                        "id",
+                        "own",
+                        true,
+                        List.of(address),
+                        List.of(),
+                        null,
+                        List.of()));
+        Mockito.when(node.selfManaged()).thenReturn(Optional.of(group));
+        return group;
+    }
+
+    @Test
+    void runnersOfAnInstanceThatIsReadyAndUnlistedGoOn() {
+        groupThatLists("other");
+
+        assertThat(first.forRunners().toFuture()).isCompleted();
+    }
+
     @Test
     void runnersGoOnAfterALongSilenceOnly() {
         AtomicBoolean isSilent = new AtomicBoolean(true);
-        SelfManagedGroup group = Mockito.mock(SelfManagedGroup.class, call -> isSilent.get());
-        Mockito.when(node.selfManaged()).thenReturn(Optional.of(group));
+        Mockito.when(groupThatLists("own").waitsForSilentAddress()).thenAnswer(call -> isSilent.get());
         StepVerifier.withVirtualTime(first::forRunners)
                 .expectSubscription()
                 .expectNoEvent(FirstGroup.LONG_SILENCE.minusSeconds(1))

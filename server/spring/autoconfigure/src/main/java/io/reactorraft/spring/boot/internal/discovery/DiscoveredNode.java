@@ -3,11 +3,14 @@ package io.reactorraft.spring.boot.internal.discovery;
 import io.reactorraft.Discovery;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
+import io.reactorraft.ReadinessConfig;
 import io.reactorraft.StateMachine;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Refusals;
+import java.time.Duration;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +40,7 @@ public final class DiscoveredNode {
     /** Takes the application's own discovery if there is one, and DNS otherwise. */
     public RaftNodeBuilder<?, ?> builder(@Nullable Discovery own, @Nullable StateMachine<?, ?> stateMachine) {
         refuseFixedMembers(own == null ? Form.DISCOVERY_PROPERTY : "the bean of type Discovery");
-        Discovery discovery = own == null ? dns() : own;
+        Discovery discovery = withReadiness(own == null ? dns() : own);
         RaftNodeBuilder<?, ?> builder =
                 stateMachine == null ? RaftNode.builder(discovery) : RaftNode.builder(discovery, stateMachine);
         set("settle", () -> builder.settle(properties.settle()));
@@ -53,11 +56,22 @@ public final class DiscoveredNode {
         if (discovery.serviceNames().isEmpty() && StringUtils.hasText(application)) {
             builder.clusterId(application.strip()); // an old address may belong to another application by now
         }
+        if (StringUtils.hasText(application) && !Exclusions.isSet(environment, "reactor-raft.cluster-id")) {
+            builder.tag(Discovery.APPLICATION_TAG, application.strip());
+        }
         if (Exclusions.isSet(environment, "reactor-raft.data-dir")) {
             LOG.warn(
                     "With discovery, reactor-raft.data-dir holds temporary directories only. No state outlives the last instance");
         }
         return builder;
+    }
+
+    /** What no property changes stays as the discovery has it. */
+    private Discovery withReadiness(Discovery discovery) {
+        ReadinessConfig own = discovery.readiness();
+        Duration patience = properties.patience() == null ? own.patience() : properties.patience();
+        return discovery.withReadiness(
+                set("patience", () -> new ReadinessConfig(own.early() && properties.earlyReadiness(), patience)));
     }
 
     private void refuseFixedMembers(String chosenBy) {
@@ -97,9 +111,9 @@ public final class DiscoveredNode {
         }
     }
 
-    private void set(String property, Runnable setter) {
+    private <T> T set(String property, Supplier<T> setter) {
         try {
-            setter.run();
+            return setter.get();
         } catch (SettingRefusedException refused) {
             throw refusals.of(
                     PREFIX + property,

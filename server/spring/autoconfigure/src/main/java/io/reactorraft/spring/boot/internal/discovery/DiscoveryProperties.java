@@ -15,6 +15,9 @@ import org.springframework.context.annotation.Lazy;
  * @param port Port of each instance for its peers.
  * @param settle How long an instance waits before it may bootstrap a group: the age of the oldest possible list, plus 5 s. Below 30 s
  *     only for development.
+ * @param earlyReadiness Whether an instance is ready after 5 s if each listed address knows no leader or refuses the connection. The first
+ *     rollout needs that.
+ * @param patience How long an instance stays unready while it cannot rule out that a group runs. Twelve times settle unless set.
  * @param voters Largest number of voters, 3 or 5.
  * @param zone Zone of this instance. The group spreads its voters over the zones.
  * @param stateMayBeLost Whether the application accepts that its own replicated state is lost with the last instance, and that a lost
@@ -28,6 +31,9 @@ public record DiscoveryProperties(
 
         @DefaultValue("40s") @DurationUnit(ChronoUnit.SECONDS)
         Duration settle,
+
+        @DefaultValue("true") boolean earlyReadiness,
+        @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration patience,
 
         @DefaultValue("5") int voters,
         @Nullable String zone,

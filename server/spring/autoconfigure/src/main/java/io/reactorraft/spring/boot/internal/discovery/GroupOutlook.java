@@ -27,6 +27,7 @@ public final class GroupOutlook {
 
     private long sinceNanos;
     private boolean hasLeader;
+    private boolean wasUnlisted;
 
     public GroupOutlook(Duration settle, LongSupplier nanoTime) {
         this.settle = settle;
@@ -49,6 +50,9 @@ public final class GroupOutlook {
 
     /** For an instance that does not serve at the moment. */
     public synchronized boolean isGroupComing(DiscoveryStatus status) {
+        if (!status.readyToServe()) {
+            return false; // a rollout that goes by the health must not stop those that have the state
+        }
         if (hasLeader && status.phase() != DiscoveryStatus.Phase.JOINING) {
             return true; // the news of the loss is on its way
         }
@@ -58,10 +62,12 @@ public final class GroupOutlook {
         }
         String own = status.address();
         if (own == null || !status.listed().contains(own)) {
+            wasUnlisted = true;
             return isWithin(settle);
         }
         if (firstListed.isEmpty()) {
             firstListed.addAll(status.listed());
+            sinceNanos = wasUnlisted ? nanoTime.getAsLong() : sinceNanos;
         } else if (firstListed.retainAll(status.listed())) {
             sinceNanos = nanoTime.getAsLong();
         }

@@ -20,11 +20,24 @@ class GroupOutlookTest {
     private final AtomicLong nanos = new AtomicLong();
     private final GroupOutlook outlook = new GroupOutlook(SETTLE, nanos::get);
     private @Nullable GroupBegan group;
+    private boolean isReady = true;
 
     private boolean isComingAfter(Duration time, String... listed) {
         nanos.addAndGet(time.toNanos());
         return outlook.isGroupComing(new DiscoveryStatus(
-                DiscoveryStatus.Phase.SEARCHING, "id", "own", true, List.of(listed), List.of(), group, List.of()));
+                DiscoveryStatus.Phase.SEARCHING, "id", "own", isReady, List.of(listed), List.of(), group, List.of()));
+    }
+
+    @Test
+    void anInstanceThatIsNotReadyDoesNotPassForHealthy() {
+        isReady = false;
+        assertThat(isComingAfter(Duration.ZERO, "own", "old")).isFalse();
+    }
+
+    @Test
+    void theTimeBeginsAnewWithAListThatComesLate() {
+        assertThat(isComingAfter(Duration.ofHours(1))).isFalse();
+        assertThat(isComingAfter(SETTLE, "own")).isTrue();
     }
 
     @Test

@@ -1,0 +1,91 @@
+package io.reactorraft.rsocket;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.network.HostPort;
+import io.reactorraft.spi.RaftSchedulers;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.HexFormat;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+import reactor.core.publisher.Mono;
+
+/**
+ * Finds out whether only one of two members uses TLS. The other side then closes the connection without a word, as a proxy does that has
+ * nobody behind it. So this calls once more in the other way, says nothing of this member, and reads the first bytes of the answer.
+ */
+final class TlsMismatch {
+
+    /** RSocket's CANCEL of stream 1. A member answers with an error, since a connection begins with SETUP. */
+    private static final String PLAIN_FRAME = "000006" + "00000001" + "2400";
+
+    /** Any length, stream 0, ERROR. */
+    private static final String PLAIN_ANSWER = ".{6}000000002c.*";
+
+    /** An alert or a handshake record. */
+    private static final String TLS_ANSWER = "1[56]03.*";
+
+    private static final int TELLING_BYTES = 8;
+
+    private TlsMismatch() {}
+
+    /** Emits the difference in words, or nothing if none shows. Never fails. */
+    static Mono<String> at(String address, Wiring wiring) {
+        boolean usesTls = wiring.tls() != null;
+        Mono<byte[]> opening = usesTls
+                ? Mono.just(HexFormat.of().parseHex(PLAIN_FRAME))
+                : Mono.fromCallable(TlsMismatch::clientHello).subscribeOn(RaftSchedulers.blocking());
+        return opening.flatMap(bytes -> answerTo(bytes, HostPort.parse(address), wiring))
+                .filter(answer -> answer.matches(usesTls ? PLAIN_ANSWER : TLS_ANSWER))
+                .map(answer ->
+                        usesTls ? "it does not use TLS, and this member does" : "it uses TLS, and this member does not")
+                .onErrorComplete()
+                .timeout(
+                        wiring.config().connectTimeout(),
+                        Mono.empty(),
+                        wiring.loops().scheduler())
+                .onErrorComplete(); // the loops have ended
+    }
+
+    private static Mono<String> answerTo(byte[] opening, HostPort target, Wiring wiring) {
+        return wiring.loops()
+                .clientFor(Purpose.REQUESTS)
+                .host(target.host())
+                .port(target.port())
+                .connect()
+                .flatMap(connection -> {
+                    connection
+                            .channel()
+                            .writeAndFlush(Unpooled.wrappedBuffer(opening))
+                            .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+                    return connection
+                            .inbound()
+                            .receive()
+                            .map(bytes -> ByteBufUtil.hexDump(
+                                    bytes, bytes.readerIndex(), Math.min(TELLING_BYTES, bytes.readableBytes())))
+                            .onErrorComplete()
+                            .scan("", String::concat)
+                            .takeUntil(answer -> answer.length() >= 2 * TELLING_BYTES)
+                            .last()
+                            .doFinally(signal -> connection.dispose());
+                });
+    }
+
+    private static byte[] clientHello() throws GeneralSecurityException, SSLException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(new KeyManager[0], new TrustManager[0], null);
+        SSLEngine engine = context.createSSLEngine();
+        engine.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        byte[] bytes = new byte[hello.flip().remaining()];
+        hello.get(bytes);
+        return bytes;
+    }
+}

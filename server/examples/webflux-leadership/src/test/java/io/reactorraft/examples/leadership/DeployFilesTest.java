@@ -1,0 +1,76 @@
+package io.reactorraft.examples.leadership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+
+/** The files in the folder deploy have what keeps the state through a rollout or a drain. */
+class DeployFilesTest {
+
+    private static final String EARLY = "reactor-raft.discovery.early-readiness";
+
+    private final Map<String, Object> variables = new HashMap<>();
+
+    private static JsonNode read(String file, String kind) throws IOException {
+        return StreamSupport.stream(
+                        new Yaml()
+                                .loadAll(Files.readString(Path.of("deploy", file)))
+                                .spliterator(),
+                        false)
+                .<JsonNode>map(new ObjectMapper()::valueToTree)
+                .filter(document -> document.path("kind").asString("").equals(kind))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String property(String name) {
+        return new Binder(ConfigurationPropertySources.from(
+                        List.of(new SystemEnvironmentPropertySource("systemEnvironment", variables))))
+                .bind(name, String.class)
+                .get();
+    }
+
+    @Test
+    void theManifest() throws IOException {
+        JsonNode pod = read("kubernetes.yaml", "Deployment").at("/spec/template/spec");
+        pod.at("/containers/0/env")
+                .forEach(each -> variables.put(
+                        each.path("name").asString(), each.path("value").asString("")));
+
+        assertThat(property(EARLY)).isEqualTo("false");
+        assertThat(pod.has("hostname")).isFalse();
+        assertThat(pod.at("/containers/0/resources").findValues("ephemeral-storage"))
+                .hasSize(2);
+        assertThat(pod.at("/volumes/0/emptyDir").has("sizeLimit")).isTrue();
+        assertThat(pod.path("topologySpreadConstraints"))
+                .extracting(each -> each.at("/matchLabelKeys/0").asString(""))
+                .containsOnly("pod-template-hash");
+        assertThat(read("kubernetes.yaml", "PodDisruptionBudget")
+                        .at("/spec/unhealthyPodEvictionPolicy")
+                        .asString(""))
+                .isEqualTo("AlwaysAllow");
+    }
+
+    @Test
+    void theComposeFile() throws IOException {
+        JsonNode service = read("compose.yaml", "").at("/services/leadership-raft");
+        service.path("environment").forEachEntry((name, value) -> variables.put(name, value.asString()));
+
+        assertThat(property(EARLY)).isEqualTo("false");
+        assertThat(property("reactor-raft.cluster-id")).isEqualTo("${COMPOSE_PROJECT_NAME}");
+        assertThat(service.at("/healthcheck/test/3").asString("")).contains("/actuator/health/readiness");
+    }
+}
