@@ -6,6 +6,7 @@ import io.reactorraft.Discovery;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.harness.Campaigns;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.testkit.InMemorySnapshotStore;
@@ -78,7 +79,8 @@ class ServiceCertificateTest {
         old.ready().block(Cluster.SOON);
         String founder = old.id();
 
-        for (RSocketTransportConfig config : List.of(both, secured, both, Cluster.PATIENT)) {
+        List<RSocketTransportConfig> rollouts = List.of(both, secured, both, Cluster.PATIENT);
+        for (RSocketTransportConfig config : rollouts.subList(0, Campaigns.areFull() ? 4 : 2)) {
             RaftNode<Void, Void> next = start(config);
             assertThat(next.selfManaged()
                             .orElseThrow()

@@ -4,6 +4,8 @@ import io.reactorraft.ReadinessConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a rollout may go on. An instance that is ready without the state lets the rollout stop those that have it, so "I cannot
@@ -24,6 +26,8 @@ final class Readiness {
 
     private static final int FEWEST_ROUNDS = 3;
 
+    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
+
     private final Instance instance;
     private final Listing listing;
     private final boolean mayBeEarly;
@@ -31,6 +35,7 @@ final class Readiness {
     private final Streak withoutSignOfGroup = new Streak();
     private final Streak withoutDoubt = new Streak();
     private String reason = "";
+    private boolean wasCalled;
     private volatile boolean hasCaughtUp;
     private volatile boolean goesOnWithoutState;
 
@@ -49,6 +54,9 @@ final class Readiness {
         if (answers.stream().anyMatch(Answer::refusesHandshake)) {
             signOfGroup();
             reason = "It is not ready while a handshake is refused, so that no rollout loses the state.";
+        } else if (wasCalled) {
+            signOfGroup();
+            reason = "It is not ready while a group with a leader calls it, so that no rollout loses the state.";
         } else if (!mayBeEarly || !isListed || answers.stream().anyMatch(Answer::isUnknown)) {
             cannotTell();
         } else {
@@ -73,11 +81,22 @@ final class Readiness {
         if (isOver && !goesOnWithoutState && isListKnown()) {
             goesOnWithoutState = true;
             listing.becameReady();
+            if (!hasCaughtUp && !withoutDoubt.hasLasted(SHORTEST_WAIT)) {
+                LOG.warn(
+                        "{} is ready without a state, since its patience is over. If a group runs, a rollout may now lose its state",
+                        instance.settings().groupId());
+            }
         }
+    }
+
+    /** A member that has a leader has asked this instance. */
+    void calledByGroup() {
+        wasCalled = true;
     }
 
     /** Somebody knows a leader, or has a node that this instance cannot talk to. All waits begin anew. */
     void signOfGroup() {
+        wasCalled = false;
         withoutDoubt.end();
         withoutSignOfGroup.end();
     }

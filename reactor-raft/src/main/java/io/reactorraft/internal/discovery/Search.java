@@ -89,7 +89,7 @@ final class Search {
     /** Another instance has asked this one. */
     void askedBy(SearchNote asker) {
         if (asker.getHasLeader()) {
-            records.readiness().signOfGroup();
+            records.readiness().calledByGroup();
         }
         if (asker.getPhase() == SearchNote.Phase.MEMBER && callers.size() < MAX_CALLERS) {
             callers.add(asker.getAddress());

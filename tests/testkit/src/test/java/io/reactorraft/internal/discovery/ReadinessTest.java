@@ -81,7 +81,10 @@ class ReadinessTest {
     void staysUnreadyForAsLongAsALeaderCalls() {
         pods.hanging.add(old.address);
 
-        staysUnready(pods.start(), PATIENCE.multipliedBy(2));
+        Pod pod = pods.start();
+
+        staysUnready(pod, PATIENCE.multipliedBy(2));
+        assertThat(pod.alarm(Alarm.Kind.NOT_FOUNDED)).contains("a group with a leader calls");
     }
 
     @Test
