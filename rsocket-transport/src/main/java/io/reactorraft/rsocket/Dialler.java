@@ -98,19 +98,26 @@ final class Dialler {
         });
     }
 
-    /** A member that does not accept the names of our certificate just closes the connection. Yet it has shown that it is there. */
+    /**
+     * Asks TLS itself why a connection was closed. Later versions of RSocket drop the cause, and a member that does not accept the names of
+     * our certificate gives none.
+     */
     private static DialException afterTls(DialException error, @Nullable SslHandler handler, String address) {
-        if (!error.isNobodyThere()
-                || handler == null
-                || !handler.handshakeFuture().isSuccess()) {
+        if (!error.isNobodyThere() || handler == null) {
             return error;
         }
-        String why =
-                "it closed the connection after the TLS handshake. If it refuses our certificate, its log says why";
-        return new DialException(
-                "cannot reach " + address + ": " + why,
-                new HostilePeerException(HostilePeerException.Kind.SETUP, why),
-                true);
+        HostilePeerException why;
+        if (handler.handshakeFuture().isSuccess()) {
+            why = new HostilePeerException(
+                    HostilePeerException.Kind.SETUP,
+                    "it closed the connection after the TLS handshake. If it refuses our certificate, its log says why");
+        } else if (handler.handshakeFuture().cause() instanceof SSLException failed) {
+            why = new HostilePeerException(
+                    HostilePeerException.Kind.TLS, "failed at TLS: " + TlsFailure.reason(failed));
+        } else {
+            return error;
+        }
+        return new DialException("cannot reach " + address + ": " + why.getMessage(), why, true);
     }
 
     private Mono<FrameConnection> connected(Mono<? extends Connection> connected, String address, Purpose purpose) {
