@@ -36,9 +36,12 @@ class DeploymentTest {
         assertThat(story).anyMatch(line -> line.contains("list lies"));
     }
 
-    /** A newcomer has the address of a former member, and a list that is older than all present members. */
+    /**
+     * In the first two, a newcomer has the address of a former member, and a list that is older than all present members. In the third, a
+     * membership ends during a read.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {693, 903})
+    @ValueSource(longs = {693, 903, 940_000_121})
     void aSeedThatOnceFailedIsClean(long seed) {
         assertThat(DeploymentRun.run(seed, null).violation()).isNull();
     }

@@ -123,10 +123,14 @@ final class Client {
 
     Mono<?> read(Consistency consistency) {
         BiConsumer<String, Line> linearizable = writes.read(instance.name());
+        // The answer may be on its way while this membership ends.
+        String member = instance.hasState() ? instance.node().id() : "";
         return instance.node()
                 .read(consistency, () -> new Seen(group(), instance.ledger().whole("a read")))
                 .doOnNext(seen -> {
-                    if (instance.group() == null && !instance.hasState()) {
+                    if (instance.group() == null
+                            && !instance.hasState()
+                            && !member.equals(instance.node().id())) {
                         world.violation(instance.name() + " answers a read without the state of a group");
                     } else if (consistency == Consistency.STALE) {
                         writes.told(instance.name(), seen.group, seen.state);
