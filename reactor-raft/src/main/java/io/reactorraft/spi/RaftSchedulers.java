@@ -32,6 +32,14 @@ public final class RaftSchedulers {
             daemons("blocking", Thread::new),
             IDLE_SECONDS));
 
+    private static final Scheduler OFF_TIMERS = Schedulers.fromExecutor(task -> {
+        if (Thread.currentThread() instanceof TimerThread) {
+            BLOCKING.schedule(task);
+        } else {
+            task.run();
+        }
+    });
+
     private RaftSchedulers() {}
 
     /** Runs time limits and short tasks that never block. */
@@ -42,6 +50,11 @@ public final class RaftSchedulers {
     /** Runs tasks that read files or ask the operating system. */
     public static Scheduler blocking() {
         return BLOCKING;
+    }
+
+    /** Runs tasks that call the application: at once, or on {@link #blocking} if the caller is a thread of {@link #timers}. */
+    public static Scheduler offTimers() {
+        return OFF_TIMERS;
     }
 
     private static Scheduler started(Scheduler scheduler) {

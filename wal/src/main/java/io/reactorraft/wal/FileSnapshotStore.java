@@ -178,7 +178,8 @@ public final class FileSnapshotStore implements SnapshotStore {
     }
 
     private Mono<SnapshotMetadata> write(Opened store, SnapshotWriter writer, Flux<ByteBuffer> content) {
-        return content.timeout(config.maxWait(), Mono.error(this::stoodStill), RaftSchedulers.timers())
+        return content.cancelOn(RaftSchedulers.offTimers())
+                .timeout(config.maxWait(), Mono.error(this::stoodStill), RaftSchedulers.timers())
                 .publishOn(store.thread, BUFFERS_IN_FLIGHT)
                 .concatMap(buffer -> {
                     try {

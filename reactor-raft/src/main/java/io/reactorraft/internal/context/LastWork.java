@@ -1,6 +1,7 @@
 package io.reactorraft.internal.context;
 
 import io.reactorraft.RaftPart;
+import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -55,7 +56,10 @@ public final class LastWork {
     /** What fails, or takes longer than its share of the grace, is left behind. */
     private Mono<Void> done() {
         return Flux.fromIterable(works)
-                .flatMap(work -> Mono.defer(work).then().onErrorComplete())
+                .flatMap(work -> Mono.defer(work)
+                        .cancelOn(RaftSchedulers.offTimers())
+                        .then()
+                        .onErrorComplete())
                 .then()
                 .timeout(patience, timers)
                 .onErrorComplete();

@@ -4,6 +4,7 @@ import io.reactorraft.Ending;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import java.time.Duration;
 import java.util.Objects;
@@ -253,7 +254,7 @@ public final class Lifecycle {
     private void finish() {
         Runnable late = () -> {
             LOG.warn("{} has stopped, but a subscriber blocks the thread that signals; it is left behind", name);
-            tellOfTheEnd();
+            RaftSchedulers.offTimers().schedule(this::tellOfTheEnd);
         };
         Disposable watch = threads.timers().schedule(late, patience.toNanos(), TimeUnit.NANOSECONDS);
         signals.post(() -> {

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.threads;
 
+import io.reactorraft.spi.RaftSchedulers;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
@@ -59,14 +60,14 @@ public final class SerialQueue implements Scheduler {
         return new TaskWorker(this);
     }
 
-    /** Runs the task on the worker. After {@link #end} it runs on the caller's thread. */
+    /** Runs the task on the worker. After {@link #end} it runs on the caller's thread, unless that is a timer's. */
     public void post(Runnable task) {
         tasks.add(task);
         if (pending.getAndIncrement() == 0) {
             try {
                 worker.schedule(this::drain);
             } catch (RejectedExecutionException ended) {
-                drain();
+                RaftSchedulers.offTimers().schedule(this::drain);
             }
         }
     }
