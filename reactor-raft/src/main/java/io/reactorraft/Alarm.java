@@ -11,7 +11,7 @@ public record Alarm(Kind kind, String message) {
     public enum Kind {
         /** No append was completed for an election timeout. The node does not lead until the disk answers. */
         DISK_STALLED,
-        /** The disk is full. The node takes no proposals and does not lead until there is room. */
+        /** The disk is full, so the node takes no proposals and does not lead. Or the group cannot commit, since other disks are full. */
         DISK_FULL,
         /** The state machine has failed on an entry. Nothing after it is applied here, while Raft goes on. */
         APPLIER_HALTED,
@@ -45,6 +45,8 @@ public record Alarm(Kind kind, String message) {
         /** With discovery: the group has no leader, and waits for voters that are listed and do not answer. */
         NO_MAJORITY,
         /** With discovery: applications of different names share the group, and no cluster id says that they are meant to. */
-        MIXED_APPLICATIONS
+        MIXED_APPLICATIONS,
+        /** With fixed members: the node has known no leader for long. It may have been removed while no member could tell it. */
+        NO_LEADER
     }
 }

@@ -74,16 +74,16 @@ public final class MemberDirectory {
      * it is a member itself it refuses nobody: its list is older than its own time in the group, and the members that it would refuse may
      * be the only ones that can send it the rest. Any thread.
      *
-     * <p>A removed disk never comes back, but a removed id may. Only a leader has certainly heard of that. So a refusal by anybody else
-     * does not say how much this node has read, and ends nobody.
+     * <p>A removed disk never comes back, but a removed id may. {@code knowsEnough}: this node would have heard of that, as a leader
+     * has. Else its refusal does not say how much it has read, and ends nobody.
      */
-    public @Nullable Refusal judge(Member peer, long appliedIndex, boolean leads) {
+    public @Nullable Refusal judge(Member peer, long appliedIndex, boolean knowsEnough) {
         Roster now = roster;
         Refusal refusal = PeerVerdict.judge(now, peer);
         if (refusal == null || !knowsItself()) {
             return null;
         }
-        boolean founded = leads || refusal.verdict() != Verdict.REMOVED || now.hasSeen(peer.getDataId());
+        boolean founded = knowsEnough || refusal.verdict() != Verdict.REMOVED || now.hasSeen(peer.getDataId());
         return new Refusal(refusal.verdict(), refusal.reason(), founded ? appliedIndex : 0);
     }
 

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A state machine that hangs or has halted gets nothing done: a leader hands over ({@link LeadershipHandover}).
  * </ul>
  *
- * <p><b>Threads.</b> Loop only, but for {@link #mayCampaign} and {@link #mayVote}.
+ * <p><b>Threads.</b> Loop only, but for {@link #whyFull}, {@link #mayCampaign} and {@link #mayVote}.
  */
 public final class NodeFitness {
     private static final Logger LOG = LoggerFactory.getLogger(NodeFitness.class);
@@ -47,6 +47,7 @@ public final class NodeFitness {
     private boolean halted;
     private volatile boolean stalled;
     private volatile boolean full;
+    private volatile String whyFull = "";
 
     public NodeFitness(NodeContext node) {
         this.node = node;
@@ -100,6 +101,7 @@ public final class NodeFitness {
         }
         if (full != diskFull) {
             full = diskFull;
+            whyFull = full ? lack() : "";
             LOG.warn("{} {}", node.settings().logPrefix(), full ? fullMessage() : "has room on its disk again");
         }
         record(Metric.DISK_FULL, full);
@@ -173,6 +175,16 @@ public final class NodeFitness {
                         + node.settings().dataDir() + "; then it goes on by itself. Make room before you restart it"
                 : "cannot go on with its log in " + node.settings().dataDir()
                         + ", so it does not lead, and appends nothing: " + lacks;
+    }
+
+    private String lack() {
+        String lacks = node.services().log().whyFull();
+        return lacks.isEmpty() ? "the disk of " + node.settings().dataDir() + " is full" : lacks;
+    }
+
+    /** Why the log takes no entries, as peers are told; empty: it takes them. Any thread. */
+    public String whyFull() {
+        return whyFull;
     }
 
     /** What is wrong with this node. */

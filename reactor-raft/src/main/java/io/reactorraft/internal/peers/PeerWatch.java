@@ -8,6 +8,7 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.Configurations;
+import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.directory.PeerVerdict;
 import io.reactorraft.internal.leadership.LeadershipHandover;
@@ -51,11 +52,14 @@ public final class PeerWatch {
     private final Departure departure;
     private final TwoHistories histories;
     private final LostMajority lostMajority;
+    private final WithoutLeader withoutLeader;
     private final GoneMembers goneMembers;
     private final MissingVoters missingVoters;
     private final PeerBroadcaster broadcaster;
     private List<Alarm> alarms = List.of();
     private Set<String> halted = Set.of();
+    private List<Alarm> fullVoters = List.of();
+    private volatile long appliedTerm;
     private boolean readsBack;
 
     public PeerWatch(
@@ -78,6 +82,7 @@ public final class PeerWatch {
         this.departure = new Departure(node, members, refusals, otherGroups);
         this.histories = new TwoHistories(settings, node.threads().nanoTime());
         this.lostMajority = new LostMajority(settings);
+        this.withoutLeader = new WithoutLeader(node.config().electionTimeout());
         this.goneMembers = new GoneMembers(members);
         this.missingVoters = new MissingVoters(settings, goneMembers);
         this.broadcaster = new PeerBroadcaster(node.signals());
@@ -177,9 +182,8 @@ public final class PeerWatch {
                     "the group has removed '" + peer.getId() + "', which had left or was silent",
                     now.appliedIndex());
         }
-        Refusal refusal = hasReadFurther(shown, now)
-                ? null
-                : members.judge(peer, now.appliedIndex(), now.leadership().leading());
+        boolean knowsEnough = now.leadership().leading() || knowsOfAdmission(shown);
+        Refusal refusal = hasReadFurther(shown, now) ? null : members.judge(peer, now.appliedIndex(), knowsEnough);
         return refusal != null ? refusal : disks.objectionTo(peer, shown, now.appliedIndex());
     }
 
@@ -192,6 +196,14 @@ public final class PeerWatch {
         return !own.founding().isEmpty()
                 && own.founding().equals(shown.getFounding())
                 && shown.getHeldIndex() > now.appliedIndex();
+    }
+
+    /**
+     * Whether this node has applied the change that let the peer in. A leader gave the peer the log after that change was committed, in the
+     * peer's term at the latest. So the change comes before every entry of a later term.
+     */
+    private boolean knowsOfAdmission(Standing shown) {
+        return shown.getHeldIndex() > Genesis.INDEX && shown.getTerm() < appliedTerm;
     }
 
     /** What the peer says of this group in its handshake; nothing, if it is of release 0.1. */
@@ -215,6 +227,9 @@ public final class PeerWatch {
                 found(core, disks.says(peer.peerId(), standing));
             }
         });
+        fullVoters = FullVoters.alarms(told, members.roster().confState(), core.leaderId());
+        appliedTerm =
+                Math.max(appliedTerm, node.services().log().view(node.groupId()).term(core.appliedIndex()));
         halted = told.stream()
                 .filter(peer -> peer.standing() != null && peer.standing().getHaltedIndex() > 0)
                 .map(PeerStatus::peerId)
@@ -298,6 +313,10 @@ public final class PeerWatch {
         List<Alarm> now = new ArrayList<>(disks.alarms());
         now.addAll(histories.alarms());
         now.addAll(missingVoters.alarms());
+        now.addAll(fullVoters);
+        if (!settings.isSelfManaged()) {
+            now.addAll(withoutLeader.tick(status.latest().leadership().leaderId() != null, node.nanoTime()));
+        }
         Alarm another = otherGroups.alarm();
         if (another != null) {
             now.add(another);

@@ -241,6 +241,7 @@ public final class NodeStatus implements RunLoop.Turn {
                 .setCannotUndo(wayBack == null ? "" : wayBack.obstacle())
                 .setFounding(members.roster().founding())
                 .addAllMembers(members.roster().members().keySet())
+                .setLogFull(health.whyFull())
                 .setRunId(node.bootId())
                 .setBegunAt(then.lastIndex)
                 .setHeldIndex(latest().appliedIndex())

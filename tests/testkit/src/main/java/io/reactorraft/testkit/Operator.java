@@ -435,19 +435,18 @@ final class Operator<C, R> {
         if (voters(last) == 0 || !reach(last)) {
             return;
         }
-        boolean allGone = await(
-                () -> group.members().stream().allMatch(id -> group.member(id).isMember() || !findsAnybody(id)));
-        if (!allGone) {
+        if (!await(() -> group.members().stream().map(group::member).allMatch(this::isAccountedFor))) {
             violation("no progress: all faults are over, and somebody that was removed runs on: of " + group.members()
                     + " members are " + logged.latest().members().keySet());
         }
         group.members().stream().filter(id -> !group.member(id).isMember()).forEach(group::dismiss);
     }
 
-    /** Whether it finds anybody who could tell it that it is no member. Nobody looks for it, and all may have moved. */
-    private boolean findsAnybody(String id) {
-        return group.member(id).isRunning()
-                && group.member(id).finds(logged.latest().members().keySet());
+    /** A removed member ends. If it finds nobody who could tell it, since all have left or moved, it raises an alarm. */
+    private boolean isAccountedFor(SimulatedMember<C, R> one) {
+        return one.isMember()
+                || !one.isRunning()
+                || (!one.finds(logged.latest().members().keySet()) && one.missesLeader());
     }
 
     private boolean reach(Map<String, Member> last) {

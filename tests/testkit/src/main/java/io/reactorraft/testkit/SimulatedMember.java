@@ -193,6 +193,11 @@ final class SimulatedMember<C, R> {
                         .anyMatch(members::contains);
     }
 
+    boolean missesLeader() {
+        return node().status().alarms().stream()
+                .anyMatch(alarm -> alarm.kind() == Alarm.Kind.NO_LEADER || alarm.kind() == Alarm.Kind.NOT_FOUNDED);
+    }
+
     /** Runs, and does not stand still. */
     boolean isAwake() {
         return isRunning() && latest().process.stoppedForNanos() == 0;

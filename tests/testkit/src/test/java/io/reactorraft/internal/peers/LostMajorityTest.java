@@ -3,6 +3,7 @@ package io.reactorraft.internal.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.reactorraft.Alarm;
 import io.reactorraft.ClusterSteps;
 import io.reactorraft.LogLines;
 import io.reactorraft.VirtualCluster;
@@ -35,6 +36,21 @@ class LostMajorityTest {
         lose(others.get(0));
 
         assertThat(saidIn(Duration.ofMinutes(2))).isEmpty();
+    }
+
+    @Test
+    void aRemovedMemberThatNobodyCanTellRaisesAnAlarm() {
+        String removed = others.get(0);
+        cluster.pass(Duration.ofSeconds(1));
+        cluster.network.isolate(removed);
+        cluster.node(survivor).membership().remove(removed).subscribe();
+
+        cluster.pass(LostMajority.PATIENCE.minusSeconds(1));
+        assertThat(cluster.node(removed).status().alarms()).isEmpty();
+        cluster.pass(Duration.ofSeconds(5));
+        assertThat(cluster.node(removed).status().alarms())
+                .extracting(Alarm::kind)
+                .containsExactly(Alarm.Kind.NO_LEADER);
     }
 
     private void lose(String id) {

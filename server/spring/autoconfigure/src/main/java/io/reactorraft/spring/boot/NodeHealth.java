@@ -13,10 +13,15 @@ import io.reactorraft.spring.boot.internal.form.HealthReport.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The health of the node. */
 final class NodeHealth {
+    /** While one of these lasts, this instance applies nothing, so no job can run on it. */
+    private static final Set<Alarm.Kind> STOP_WORK =
+            Set.of(Alarm.Kind.DISK_FULL, Alarm.Kind.DISK_STALLED, Alarm.Kind.SLOW_APPLY);
+
     private final RaftNode<?, ?> node;
     private final NodeRunner runner;
 
@@ -52,7 +57,8 @@ final class NodeHealth {
         if (missing == null) {
             return new HealthReport(Status.UP, details);
         }
-        return new HealthReport(runner.isGroupComing() ? Status.WAITING : Status.OUT_OF_SERVICE, details);
+        boolean waits = runner.isGroupComing() && obstacle(status) == null;
+        return new HealthReport(waits ? Status.WAITING : Status.OUT_OF_SERVICE, details);
     }
 
     private @Nullable String missing(RaftStatus status) {
@@ -62,6 +68,10 @@ final class NodeHealth {
         }
         if (isHalted(status)) {
             return "the state machine failed on an entry";
+        }
+        String obstacle = obstacle(status);
+        if (obstacle != null) {
+            return obstacle;
         }
         DiscoveryStatus search =
                 node.selfManaged().map(SelfManagedGroup::status).orElse(null);
@@ -87,6 +97,14 @@ final class NodeHealth {
                 : "no leader is known; these members cannot be reached: " + String.join(", ", unreachable)
                         + ". Start them. Only if a majority has lost its data for good, let one survivor go on alone with "
                         + RecoveryProperties.FORCE;
+    }
+
+    private static @Nullable String obstacle(RaftStatus status) {
+        return status.alarms().stream()
+                .filter(alarm -> STOP_WORK.contains(alarm.kind()))
+                .map(alarm -> (alarm.kind() == Alarm.Kind.SLOW_APPLY ? "" : "this instance ") + alarm.message())
+                .findFirst()
+                .orElse(null);
     }
 
     private static boolean isHalted(RaftStatus status) {

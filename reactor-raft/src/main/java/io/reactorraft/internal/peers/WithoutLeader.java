@@ -1,0 +1,40 @@
+package io.reactorraft.internal.peers;
+
+import io.reactorraft.Alarm;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Raises an alarm on a fixed member that has known no leader for long. Nobody looks for a removed member. If all members that it knows have
+ * left or moved, this alarm is the only sign of its removal.
+ *
+ * <p><b>Threads.</b> Loop only.
+ */
+final class WithoutLeader {
+    private static final int PATIENCE_TIMEOUTS = 5;
+
+    private final Duration patience;
+    private boolean lasts;
+    private long sinceNanos;
+
+    WithoutLeader(Duration electionTimeout) {
+        Duration elections = electionTimeout.multipliedBy(PATIENCE_TIMEOUTS);
+        this.patience = elections.compareTo(LostMajority.PATIENCE) > 0 ? elections : LostMajority.PATIENCE;
+    }
+
+    /** Once a tick. */
+    List<Alarm> tick(boolean knowsLeader, long nowNanos) {
+        if (!lasts) {
+            sinceNanos = nowNanos;
+        }
+        lasts = !knowsLeader;
+        if (!lasts || nowNanos - sinceNanos < patience.toNanos()) {
+            return List.of();
+        }
+        return List.of(new Alarm(
+                Alarm.Kind.NO_LEADER,
+                "has known no leader for " + patience.toSeconds()
+                        + " s or more. Start the members that are down, or mend the network."
+                        + " If the group has a leader that does not list this member, it was removed: stop it"));
+    }
+}
