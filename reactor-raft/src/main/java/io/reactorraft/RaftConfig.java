@@ -11,6 +11,8 @@ public final class RaftConfig {
 
     private static final RaftConfig DEFAULTS = new RaftConfig(new Draft());
 
+    private static final long TEMPORARY_LOG_BYTES = 2L << 20;
+
     private final Draft values;
 
     private RaftConfig(Draft values) {
@@ -122,7 +124,8 @@ public final class RaftConfig {
     }
 
     /**
-     * A snapshot is taken when the log after the last one has more bytes, or more than that snapshot itself. 64 MiB.
+     * A snapshot is taken when the log after the last one has more bytes, or more than that snapshot itself. 64 MiB. Unless it is
+     * set, the temporary log of a group with a {@link Discovery} uses 2 MiB.
      */
     public long snapshotLogBytes() {
         return values.snapshotLogBytes;
@@ -133,12 +136,12 @@ public final class RaftConfig {
         return values.snapshotEntries;
     }
 
-    /** The pause between two snapshots that nobody asked for. 10 s. */
+    /** The pause between two snapshots that nobody asked for. 10 s. A temporary log has none, unless this or the entries are set. */
     public Duration snapshotPause() {
         return values.snapshotPause;
     }
 
-    /** Entries that stay in the log before a snapshot, for followers that are a little slow. 5,000. */
+    /** Entries that stay in the log before a snapshot, for followers that are a little slow. 5,000. Unless it is set, a temporary log keeps 3 MiB. */
     public long keepEntries() {
         return values.keepEntries;
     }
@@ -220,7 +223,10 @@ public final class RaftConfig {
     }
 
     public RaftConfig withSnapshotLogBytes(long snapshotLogBytes) {
-        return with(draft -> draft.snapshotLogBytes = snapshotLogBytes);
+        return with(draft -> {
+            draft.snapshotLogBytes = snapshotLogBytes;
+            draft.hasSnapshotLogBytes = true;
+        });
     }
 
     public RaftConfig withSnapshotEntries(long snapshotEntries) {
@@ -228,11 +234,33 @@ public final class RaftConfig {
     }
 
     public RaftConfig withSnapshotPause(Duration snapshotPause) {
-        return with(draft -> draft.snapshotPause = snapshotPause);
+        return with(draft -> {
+            draft.snapshotPause = snapshotPause;
+            draft.hasSnapshotPause = true;
+        });
     }
 
     public RaftConfig withKeepEntries(long keepEntries) {
-        return with(draft -> draft.keepEntries = keepEntries);
+        return with(draft -> {
+            draft.keepEntries = keepEntries;
+            draft.hasKeepEntries = true;
+        });
+    }
+
+    /** With early snapshots, as far as nothing else was set. */
+    RaftConfig forTemporaryLog() {
+        return with(draft -> {
+            if (!draft.hasSnapshotLogBytes) {
+                draft.snapshotLogBytes = TEMPORARY_LOG_BYTES;
+            }
+            if (!draft.hasSnapshotPause
+                    && draft.snapshotEntries == 0) { // a count of entries does not grow with the state
+                draft.snapshotPause = Duration.ZERO;
+            }
+            if (!draft.hasKeepEntries) {
+                draft.keepEntries = 0;
+            }
+        });
     }
 
     private RaftConfig with(Consumer<Draft> change) {
@@ -267,6 +295,9 @@ public final class RaftConfig {
         long snapshotEntries;
         Duration snapshotPause = Duration.ofSeconds(10);
         long keepEntries = 5_000;
+        boolean hasSnapshotLogBytes;
+        boolean hasSnapshotPause;
+        boolean hasKeepEntries;
 
         @Override
         protected Draft clone() {

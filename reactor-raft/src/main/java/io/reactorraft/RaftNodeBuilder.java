@@ -404,7 +404,7 @@ public final class RaftNodeBuilder<C, R> {
                 address,
                 listen,
                 tags,
-                config,
+                logStores == null ? config.forTemporaryLog() : config,
                 settle == null ? InstanceSettings.DEFAULT_SETTLE : settle,
                 maxVoters == 0 ? InstanceSettings.DEFAULT_MAX_VOTERS : maxVoters,
                 false);
@@ -417,9 +417,10 @@ public final class RaftNodeBuilder<C, R> {
         Supplier<? extends SnapshotStore> snapshots =
                 snapshotStores == null ? makerOf(SnapshotStore.class) : snapshotStores;
         boolean isOwnLog = logStores != null;
+        long largestEntry = config.maxProposalBytes() * 9 / 8; // an entry has more than its command
         return new InstanceServices(
                 member -> network.get(),
-                member -> isOwnLog ? logs.get() : logs.get().temporary(),
+                member -> isOwnLog ? logs.get() : logs.get().temporary(largestEntry),
                 member -> snapshots.get(),
                 new TemporaryDirectories(dataDir),
                 metrics,

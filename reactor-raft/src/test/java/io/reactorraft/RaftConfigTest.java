@@ -90,4 +90,17 @@ class RaftConfigTest {
                 .isThrownBy(() -> defaults.withMaxSessions(0))
                 .withMessageContaining("maxSessions");
     }
+
+    @Test
+    void aTemporaryLogChangesOnlyWhatWasNotSet() {
+        RaftConfig usual = RaftConfig.defaults();
+        RaftConfig set = usual.withSnapshotLogBytes(usual.snapshotLogBytes())
+                .withSnapshotPause(usual.snapshotPause())
+                .withKeepEntries(usual.keepEntries());
+
+        assertThat(set.forTemporaryLog()).usingRecursiveComparison().isEqualTo(set);
+        assertThat(usual.forTemporaryLog().snapshotLogBytes()).isEqualTo(2 << 20);
+        assertThat(usual.withSnapshotEntries(10).forTemporaryLog().snapshotPause())
+                .isEqualTo(usual.snapshotPause());
+    }
 }

@@ -53,6 +53,16 @@ public interface LogStore {
         return this;
     }
 
+    /** As {@link #temporary()}, with files that are as small as entries of this size allow. */
+    default LogStore temporary(long largestEntryBytes) {
+        return temporary();
+    }
+
+    /** Whether {@link #temporary(long)} made this store. A node keeps such a log short. From any thread, before {@link #open} too. */
+    default boolean isTemporary() {
+        return false;
+    }
+
     /**
      * Recovers the log in {@code directory}, or makes a new one where there is none.
      *

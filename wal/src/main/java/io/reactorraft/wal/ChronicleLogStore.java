@@ -34,6 +34,7 @@ import reactor.core.publisher.Mono;
 public final class ChronicleLogStore implements LogStore {
     private final WalConfig config;
     private final Disk disk;
+    private final boolean isTemporary;
     private volatile RaftMetrics metrics = RaftMetrics.NONE;
     private volatile @Nullable OpenLog log;
     private boolean closed;
@@ -49,13 +50,28 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     ChronicleLogStore(WalConfig config, Disk disk) {
+        this(config, disk, false);
+    }
+
+    private ChronicleLogStore(WalConfig config, Disk disk, boolean isTemporary) {
         this.config = config;
         this.disk = disk;
+        this.isTemporary = isTemporary;
     }
 
     @Override
     public LogStore temporary() {
         return new ChronicleLogStore(config.withSyncEntries(false), disk);
+    }
+
+    @Override
+    public LogStore temporary(long largestEntryBytes) {
+        return new ChronicleLogStore(config.temporary(largestEntryBytes), disk, true);
+    }
+
+    @Override
+    public boolean isTemporary() {
+        return isTemporary;
     }
 
     @Override
@@ -75,7 +91,8 @@ public final class ChronicleLogStore implements LogStore {
             return Mono.error(new IllegalStateException("this store is closed; make another for " + directory));
         }
         if (current == null) {
-            current = new OpenLog(owner, directory, config, disk, metrics);
+            SegmentRoom room = isTemporary ? SegmentRoom.temporary(config) : SegmentRoom.durable(config);
+            current = new OpenLog(owner, directory, config, room, disk, metrics);
             log = current;
         }
         return current.opened(owner, directory);

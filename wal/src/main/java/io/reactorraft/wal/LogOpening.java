@@ -86,7 +86,7 @@ final class LogOpening {
     }
 
     /** What the writer is put together from; {@code reader} is told which files there are, and prepares new ones. */
-    record Wiring(WalConfig config, GroupLogs groups, SyncTimer timer, Disk disk, LogReader reader) {}
+    record Wiring(WalConfig config, SegmentRoom room, GroupLogs groups, SyncTimer timer, Disk disk, LogReader reader) {}
 
     private WalWriter begin(LogDirectory directory, Recovery.Result found, Wiring wiring, DirectoryLock held)
             throws IOException {

@@ -1,5 +1,7 @@
 package io.reactorraft.wal;
 
+import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.wal.internal.files.Directories;
 import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.files.SpareHandles;
 import io.reactorraft.wal.internal.files.SystemErrors;
@@ -11,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Files for the segments to come, made ahead in the background. Old ones are deleted there, too.
  *
  * <p>If none can be made, for lack of room or of file handles, the disk counts as full. That is tried again every {@value
- * #RETRY_MILLIS} ms. What fails here is no harm to what was written, so it ends nothing.
+ * #RETRY_MILLIS} ms, and after a deletion. What fails here is no harm to what was written, so it ends nothing.
  *
  * <p><b>Threads.</b> All but {@link #full} on the log's thread; files are made on the background's.
  */
@@ -29,12 +32,13 @@ final class SegmentSupply {
     private static final Logger log = LoggerFactory.getLogger(SegmentSupply.class);
 
     private final IntFunction<Path> segments;
-    private final int bytes;
+    private final SegmentRoom room;
     private final Disk disk;
     private final Executor background;
     private final SpareHandles handles;
     private volatile @Nullable String full;
     private @Nullable CompletableFuture<Boolean> attempt;
+    private @Nullable Object retry; // stands for the failure that is to be tried again
     private int ready;
     private boolean closed;
 
@@ -46,10 +50,15 @@ final class SegmentSupply {
      * @param handles those that going on to a prepared segment will need
      */
     SegmentSupply(
-            IntFunction<Path> segments, int current, int bytes, Disk disk, SpareHandles handles, Executor background) {
+            IntFunction<Path> segments,
+            int current,
+            SegmentRoom room,
+            Disk disk,
+            SpareHandles handles,
+            Executor background) {
         this.segments = segments;
         this.ready = current;
-        this.bytes = bytes;
+        this.room = room;
         this.disk = disk;
         this.background = background;
         this.handles = handles;
@@ -100,6 +109,7 @@ final class SegmentSupply {
         background.execute(() -> {
             try {
                 Files.deleteIfExists(old);
+                retryNow();
             } catch (IOException failed) {
                 log.warn("{} cannot be deleted, and the next start tries again: {}", old, SystemErrors.explain(failed));
             }
@@ -138,7 +148,10 @@ final class SegmentSupply {
         try {
             handles.fill();
             handles.release(); // making the file takes some too
-            disk.prepare(SegmentName.prepared(segment), bytes);
+            if (room.leftFreeBytes() > 0) {
+                checkRoom(segment);
+            }
+            disk.prepare(SegmentName.prepared(segment), room.bytes());
             handles.fill();
             made();
             return true;
@@ -149,14 +162,45 @@ final class SegmentSupply {
                         "{}, of {} bytes, cannot be prepared: {}. No more entries are taken once the segment before it is"
                                 + " used, until it can",
                         segment,
-                        bytes,
+                        room.bytes(),
                         why,
                         failed instanceof Error ? failed : null); // whose trace says more than its text
             }
             full = why;
-            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(this::begin);
+            retryLater();
             return false;
+        }
+    }
+
+    private void checkRoom(Path segment) throws IOException {
+        long needed = (long) room.bytes() + room.leftFreeBytes();
+        Path folder = Directories.parent(segment);
+        if (disk.usableBytes(folder) >= needed) {
+            return;
+        }
+        BackgroundResourceReleaser.releasePendingResources(); // a deleted segment takes room until it is unmapped
+        if (disk.usableBytes(folder) < needed) {
+            throw new IOException(
+                    "No space left on device: " + needed + " bytes are needed for a segment and a snapshot");
+        }
+    }
+
+    private synchronized void retryLater() {
+        Object failure = new Object();
+        retry = failure;
+        RaftSchedulers.timers().schedule(() -> retryAfter(failure), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized void retryAfter(Object failure) {
+        if (failure.equals(retry)) {
+            retryNow();
+        }
+    }
+
+    private synchronized void retryNow() {
+        if (retry != null) {
+            retry = null;
+            begin();
         }
     }
 

@@ -55,7 +55,7 @@ final class SegmentWriter implements AutoCloseable {
     static final int HEADER = 4;
 
     private final Path directory;
-    private final WalConfig config;
+    private final SegmentRoom size;
     private final Disk disk;
     private final SegmentSupply supply;
     private final SpareHandles handles;
@@ -91,11 +91,11 @@ final class SegmentWriter implements AutoCloseable {
         this.handles = new SpareHandles(directory);
         this.disk = wiring.disk();
         this.freeRoom = disk.freeRoom(directory);
-        this.config = wiring.config();
+        this.size = wiring.room();
         this.cycle = firstCycle;
-        disk.prepare(SegmentName.prepared(path(firstCycle)), config.segmentBytes());
-        this.supply = new SegmentSupply(this::path, firstCycle, config.segmentBytes(), disk, handles, wiring.reader());
-        SingleChronicleQueueBuilder builder = queue(directory, config.segmentBytes())
+        disk.prepare(SegmentName.prepared(path(firstCycle)), size.bytes());
+        this.supply = new SegmentSupply(this::path, firstCycle, size, disk, handles, wiring.reader());
+        SingleChronicleQueueBuilder builder = queue(directory, wiring.config().segmentBytes())
                 .indexSpacing(INDEX_SPACING)
                 .indexCount(INDEX_COUNT)
                 .timeProvider(() -> this.cycle * SegmentName.CYCLE_MILLIS);
@@ -123,12 +123,12 @@ final class SegmentWriter implements AutoCloseable {
 
     /** Whether a document of that size still goes into this segment. */
     boolean fits(int bytes) {
-        return end + bytes + RESERVE <= config.segmentBytes();
+        return end + bytes + RESERVE <= size.bytes();
     }
 
     /** What segments take that are not full: this one and those prepared. */
     long openBytes() {
-        return (1L + supply.filesAfter(cycle)) * config.segmentBytes();
+        return (1L + supply.filesAfter(cycle)) * size.bytes();
     }
 
     /** Why entries are, or soon will be, refused; null: they are not. From any thread. */
@@ -146,7 +146,7 @@ final class SegmentWriter implements AutoCloseable {
 
     /** Has the next segment prepared in the background, in time. */
     void prepareNext() {
-        if (end > config.segmentBytes() / 4) {
+        if (end > size.bytes() / 4) {
             supply.order(cycle);
         }
     }
@@ -158,12 +158,12 @@ final class SegmentWriter implements AutoCloseable {
      * @param usable what a new segment holds of them at least
      */
     boolean hasRoom(long bytes, int usable) {
-        long needed = bytes + config.spareBytes(); // the file system writes more than the log does
+        long needed = bytes + size.spareBytes(); // the file system writes more than the log does
         if (freeRoom.getAsLong() < needed) {
             missing = needed;
             return false;
         }
-        long room = config.segmentBytes() - RESERVE - end;
+        long room = size.bytes() - RESERVE - end;
         int last = supply.ready();
         while (room + (long) (last - cycle) * usable < bytes) {
             if (!supply.await(last)) {
@@ -243,7 +243,7 @@ final class SegmentWriter implements AutoCloseable {
 
     private FileChannel begin(MappedBytes bytes) throws IOException {
         FileChannel opened = bytes.mappedFile().raf().getChannel();
-        mapped = Mappings.of(path(cycle), () -> opened.map(FileChannel.MapMode.READ_WRITE, 0, config.segmentBytes()));
+        mapped = Mappings.of(path(cycle), () -> opened.map(FileChannel.MapMode.READ_WRITE, 0, size.bytes()));
         file = opened;
         pagesOfQueue = bytes;
         return opened;

@@ -27,6 +27,7 @@ public record WalConfig(
 
     private static final int SMALLEST_SEGMENT = 256 << 10;
     private static final int LARGEST_SEGMENT = 1 << 30;
+    private static final int TEMPORARY_BLOCK = 8 << 20;
 
     /** No segment is longer, with what Chronicle adds to it. */
     static final long MAX_FILE_BYTES = LARGEST_SEGMENT + LARGEST_SEGMENT / 4 + (1 << 20);
@@ -94,9 +95,13 @@ public record WalConfig(
         return (neededBytes / filled + 4) * segmentBytes;
     }
 
-    /** What of each segment is kept for HardState, marks and configurations while the disk is full. */
-    int spareBytes() {
-        return segmentBytes / 4;
+    /** Without syncs of entries, and with the smallest block that holds such an entry. */
+    WalConfig temporary(long largestEntryBytes) {
+        WalConfig small = withSyncEntries(false).withSegmentBytes(Math.min(segmentBytes, TEMPORARY_BLOCK));
+        while (small.maxPayloadBytes() < largestEntryBytes && small.segmentBytes < segmentBytes) {
+            small = small.withSegmentBytes(2 * small.segmentBytes);
+        }
+        return small;
     }
 
     /** The largest document, and so the largest record: what Chronicle maps beyond a block is a quarter of it. */

@@ -31,6 +31,7 @@ final class WalWriter implements AutoCloseable {
     private static final int SLACK = 16 << 10;
 
     private final WalConfig config;
+    private final SegmentRoom room;
     private final GroupLogs groups;
     private final SegmentWriter writer;
     private final WalMark mark;
@@ -56,6 +57,7 @@ final class WalWriter implements AutoCloseable {
 
     WalWriter(LogOpening.Wiring wiring, SegmentWriter writer, WalMark mark, SegmentStart owner, Recovery.Result found) {
         this.config = wiring.config();
+        this.room = wiring.room();
         this.groups = wiring.groups();
         this.timer = wiring.timer();
         this.reader = wiring.reader();
@@ -114,8 +116,8 @@ final class WalWriter implements AutoCloseable {
      * @param mayUseSpare whether it may use what is kept for the time when the disk is full
      */
     void checkRoom(long bytes, int largest, boolean mayUseSpare) {
-        long needed = bytes + encoder.size() + SLACK + (mayUseSpare ? 0 : config.spareBytes());
-        int usable = config.segmentBytes() - 2 * SLACK - headBytes - RecordLayout.sizeOf(largest);
+        long needed = bytes + encoder.size() + SLACK + (mayUseSpare ? 0 : room.spareBytes());
+        int usable = room.bytes() - 2 * SLACK - headBytes - RecordLayout.sizeOf(largest);
         if (!writer.hasRoom(needed, usable)) {
             String why = Objects.requireNonNullElse(writer.full(), "there may be room by now");
             throw new DiskFullException("the log takes no entries, as it cannot go on after " + file() + " (" + why
@@ -382,7 +384,7 @@ final class WalWriter implements AutoCloseable {
             encode(RecordType.GROUP_START, (byte) 0, group.getNumber(), group);
         }
         flush();
-        segments.add(new Segment(writer.cycle(), file()).with(starts).endingAt(config.segmentBytes()));
+        segments.add(new Segment(writer.cycle(), file()).with(starts).endingAt(room.bytes()));
         segmentsChanged();
     }
 }

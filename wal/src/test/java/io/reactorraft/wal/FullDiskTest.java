@@ -149,7 +149,7 @@ class FullDiskTest {
         ChronicleLogStore log = new ChronicleLogStore(Logs.SMALL, copying);
         log.open(other, "c1", "n1").block(Logs.SOON);
         Logs.append(log, Logs.entries(1, 1, ENTRY));
-        free.set(Logs.SMALL.spareBytes() * 3L / 2);
+        free.set(SegmentRoom.durable(Logs.SMALL).spareBytes() * 3L / 2);
 
         assertThatThrownBy(() -> Logs.append(log, Logs.entries(2, 2, ENTRY)))
                 .isInstanceOf(DiskFullException.class)

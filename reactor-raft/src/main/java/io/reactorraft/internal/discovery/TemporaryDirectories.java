@@ -40,7 +40,7 @@ import reactor.core.publisher.Mono;
  * <p>A process that is killed leaves its directory behind, and a container that restarts would fill its volume. So each new membership
  * removes the directories whose lock is free.
  *
- * <p><b>Threads.</b> Any. The work is done on Reactor's threads for blocking work.
+ * <p><b>Threads.</b> Any. The work is done on {@link RaftSchedulers#blocking}.
  */
 public final class TemporaryDirectories implements Workspace {
 
@@ -88,12 +88,13 @@ public final class TemporaryDirectories implements Workspace {
         } else {
             Files.createDirectory(directory);
         }
+        removeLeftovers(Files.getOwner(directory)); // before the first byte: they may fill the disk
         FileChannel owner =
                 FileChannel.open(directory.resolve(OWNER), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         locks.put(id, owner);
         owner.lock();
         owner.write(ByteBuffer.wrap(new byte[] {'\n'})); // an empty file may not be locked yet
-        removeLeftovers(Files.getOwner(directory));
+
         return Files.createDirectory(directory.resolve("data"));
     }
 

@@ -55,7 +55,8 @@ record NodeComponents<C, R>(
                 node.threads().wallClock(),
                 node.threads().nanoTime(),
                 () -> applier.view().timeMillis());
-        PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock);
+        SnapshotTaker snapshots = new SnapshotTaker(node, applier);
+        PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock, snapshots::logBound);
         PendingReads reads = new PendingReads(node, directory, applier);
         NodeFitness health = new NodeFitness(node);
         LeadershipHandover handover = new LeadershipHandover(node, directory, health);
@@ -71,7 +72,7 @@ record NodeComponents<C, R>(
                 clock,
                 proposals,
                 new Proposer<>(node, machines.own(), applier, proposals),
-                new SnapshotTaker(node, applier),
+                snapshots,
                 reads,
                 new Reader(node, applier, reads),
                 health,

@@ -14,6 +14,7 @@ import io.reactorraft.internal.apply.ProposalBudget;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.spi.Metric;
 import java.util.ArrayDeque;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.util.concurrent.Queues;
@@ -56,6 +58,8 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private final ProposalBudget budget;
     private final Forwarding<R> forwarding;
     private final EntryLimit entryLimit;
+    private final @Nullable LogPace pace; // of a temporary log
+
     private final KnownRules rules;
     private final SkipCheck skips;
     private boolean letsCommandsStand;
@@ -76,7 +80,9 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private ApplierHalt.@Nullable WayBack wayBack;
     private long haltedNanos;
 
-    public PendingProposals(NodeContext node, MemberDirectory members, Applier<?, R> applier, GroupClock clock) {
+    /** {@code logBound}: see {@link LogPace}. */
+    public PendingProposals(
+            NodeContext node, MemberDirectory members, Applier<?, R> applier, GroupClock clock, LongSupplier logBound) {
         this.node = node;
         this.members = members;
         this.applier = applier;
@@ -89,6 +95,9 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         this.firstCommands = new FirstCommands(node, members, applier::view);
         this.earlyCommands = new EarlyCommands(node, applier::view, rules);
         this.appended = applier.appended();
+        this.pace = node.services().log().isTemporary()
+                ? new LogPace(logBound, node::nanoTime, node.config().electionTimeout())
+                : null;
     }
 
     /** The room for proposals of this process. */
@@ -146,7 +155,12 @@ public final class PendingProposals<R> implements RunLoop.Turn {
                 unpark();
             }
             if (!incoming.isEmpty()) {
-                append(core);
+                long room = room(core);
+                if (room <= 0) {
+                    refuseLate();
+                    return false; // an applied batch, a snapshot or a tick brings the next turn
+                }
+                append(core, room);
             }
         } else {
             if (!core.leaderId().equals(followedId)) {
@@ -183,13 +197,33 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         }
     }
 
-    private void append(RawNode core) {
+    /** Bytes that this turn may append. Nothing waits that is going to be refused. */
+    private long room(RawNode core) {
+        if (pace == null || halt != null) {
+            return MAX_BATCH_BYTES;
+        }
+        AppliedView view = applier.view();
+        long room = pace.room(core.term(), view.index(), view.logBytes());
+        return room <= 0 && node.services().log().isFull() ? 1 : room;
+    }
+
+    private void refuseLate() {
+        PendingProposal<R> first;
+        while ((first = incoming.peek()) != null && (first.isDone() || first.remainingNanos(node.nanoTime()) <= 0)) {
+            incoming.poll();
+            refuse(
+                    first,
+                    budget.overloaded("the leader waits until earlier entries are applied, or are in a snapshot"));
+        }
+    }
+
+    private void append(RawNode core, long room) {
         List<PendingProposal<R>> batch = new ArrayList<>();
         List<ByteString> entries = new ArrayList<>();
         boolean isFull = node.services().log().isFull();
         long bytes = 0;
         PendingProposal<R> proposal;
-        while (entries.size() < MAX_BATCH && bytes < MAX_BATCH_BYTES && (proposal = incoming.poll()) != null) {
+        while (entries.size() < MAX_BATCH && bytes < room && (proposal = incoming.poll()) != null) {
             RaftException objection = objection(proposal, isFull);
             if (objection != null) {
                 refuse(proposal, objection);
@@ -242,6 +276,12 @@ public final class PendingProposals<R> implements RunLoop.Turn {
                 refuse(each, busy);
             });
             return;
+        }
+        if (pace != null) {
+            pace.appended(
+                    core.term(),
+                    core.lastIndex(),
+                    entries.stream().mapToLong(ByteString::size).sum());
         }
         long index = core.lastIndex() - entries.size();
         for (PendingProposal<R> each : batch) {

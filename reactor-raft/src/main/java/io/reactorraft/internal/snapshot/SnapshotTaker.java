@@ -11,6 +11,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.DiskFullException;
@@ -43,6 +44,7 @@ import reactor.core.publisher.Sinks;
  *   <li>when that log has {@link RaftConfig#snapshotEntries}, if that is set;
  *   <li>when an entry was passed over, so that a corrected state machine never meets it again and applies it;
  *   <li>when other groups share the log, and this one keeps too many of its files;
+ *   <li>when a temporary log has filled its disk;
  *   <li>when a follower needs one, or the latest one cannot be read;
  *   <li>when somebody asks.
  * </ul>
@@ -73,6 +75,10 @@ public final class SnapshotTaker {
     private final Disposable.Swap work = Disposables.swap();
     private volatile String unreadable = "";
     private final SnapshotAlarm alarm;
+    private final boolean isTemporary;
+    private final LogTail tail = new LogTail();
+    private volatile long tidiedBytes; // of the log, when the latest snapshot that has shortened it was captured
+
     private volatile Last last = new Last(SnapshotMetadata.getDefaultInstance(), 0);
     private volatile @Nullable Long endedNanos;
 
@@ -96,6 +102,7 @@ public final class SnapshotTaker {
         this.settings = node.settings();
         this.services = node.services();
         this.applier = applier;
+        this.isTemporary = services.log().isTemporary();
         this.alarm = new SnapshotAlarm(settings.config().slowApply());
         this.transfers = new SnapshotTransfers(
                 settings, services, node::nanoTime, () -> applier.view().logBytes(), new SnapshotTransfers.Report() {
@@ -142,16 +149,40 @@ public final class SnapshotTaker {
     /** Notes the snapshot that the state began with, at the start or because a leader sent it. Apply thread. */
     public void beginsWith(SnapshotMetadata snapshot) {
         last = new Last(snapshot, applier.view().logBytes());
+        tidiedBytes = last.logBytes;
     }
 
     /** Takes a snapshot if it is due. After each batch. */
     public void consider() {
+        if (isTemporary) {
+            AppliedView view = applier.view();
+            tail.applied(view.index(), view.logBytes());
+        }
+        startIfDue();
+    }
+
+    /**
+     * How far the log may grow, counted as {@link AppliedView#logBytes}, while its next snapshot is taken. There is no bound if that
+     * snapshot may be long in coming.
+     */
+    public long logBound() {
+        if (alarm.failures() > 0 || !settings.config().snapshotPause().isZero()) {
+            return Long.MAX_VALUE;
+        }
+        long due = Math.min(dueBytes(), Long.MAX_VALUE / 4);
+        return tidiedBytes + due + Math.max(due, LogTail.KEPT_BYTES);
+    }
+
+    private long dueBytes() {
+        return Math.max(settings.config().snapshotLogBytes(), last.snapshot.getSizeBytes());
+    }
+
+    private void startIfDue() {
         RaftConfig config = settings.config();
         Last before = last;
         long bytes = applier.view().logBytes() - before.logBytes;
         long entries = applier.view().index() - before.snapshot.getIndex();
-        boolean due = bytes > Math.max(config.snapshotLogBytes(), before.snapshot.getSizeBytes())
-                || (config.snapshotEntries() > 0 && entries >= config.snapshotEntries());
+        boolean due = bytes > dueBytes() || (config.snapshotEntries() > 0 && entries >= config.snapshotEntries());
         if (due && applier.mayCapture() && !isBehindTheMark()) {
             start(config.snapshotPause());
         }
@@ -174,7 +205,7 @@ public final class SnapshotTaker {
         }
     }
 
-    /** Once a tick: takes a snapshot if a follower needs a newer one, or an entry was passed over. */
+    /** Once a tick: takes a snapshot if a follower needs a newer one, an entry was passed over, or the log lacks room. */
     public void tick(RawNode core) {
         long latest = last.snapshot.getIndex();
         boolean isWanted = core.wantsSnapshot() && applier.view().index() > latest;
@@ -182,18 +213,27 @@ public final class SnapshotTaker {
             start(settings.config().electionTimeout());
         } else if (keepsOthersFiles() && applier.mayCapture() && !isBehindTheMark()) {
             start(settings.config().snapshotPause());
+        } else if (mustMakeRoom() && applier.mayCapture() && !isBehindTheMark()) {
+            start(settings.config().electionTimeout());
+        } else if (services.log().isFull()) {
+            startIfDue(); // no further batch may come
         }
+    }
+
+    private boolean mustMakeRoom() {
+        return isTemporary && services.log().isFull();
     }
 
     /** Whether this group alone keeps much of a log that it shares. */
     private boolean keepsOthersFiles() {
-        return services.log().heldBytes(settings.groupId()) / HELD_SNAPSHOTS
-                > Math.max(settings.config().snapshotLogBytes(), last.snapshot.getSizeBytes());
+        return services.log().heldBytes(settings.groupId()) / HELD_SNAPSHOTS > dueBytes();
     }
 
     private void start(Duration pause) {
         Long ended = endedNanos;
-        long nanos = pause.toNanos() << Math.min(Math.max(alarm.failures() - 1, 0), MOST_DOUBLINGS);
+        Duration least =
+                pause.isZero() && alarm.failures() > 0 ? settings.config().heartbeatInterval() : pause;
+        long nanos = least.toNanos() << Math.min(Math.max(alarm.failures() - 1, 0), MOST_DOUBLINGS);
         if (underWay.get() == null && (ended == null || node.nanoTime() - ended >= nanos)) {
             endedNanos = node.nanoTime(); // the latest one may be new enough, and then none is run
             take(0).subscribe(taken -> {}, failed -> {}); // failures have been logged
@@ -262,17 +302,25 @@ public final class SnapshotTaker {
                         snapshot -> {
                             alarm.taken();
                             long took = node.nanoTime() - begun;
-                            LOG.info(
-                                    "{} took a snapshot at index {}, {} bytes in {} ms",
-                                    settings.logPrefix(),
-                                    snapshot.getIndex(),
-                                    snapshot.getSizeBytes(),
-                                    took / 1_000_000);
+                            report(snapshot, took);
                             node.record(Metric.SNAPSHOT_SAVE_DURATION, took);
                             ended(mine); // first: those who are told may need a newer one
                             mine.told.tryEmitValue(meta(snapshot));
+                            if (isTemporary) { // proposals may wait for this snapshot, or for the next one
+                                node.loop().post(core -> startIfDue());
+                            }
                         },
                         failure -> mine.told.tryEmitError(failed(failure))));
+    }
+
+    private void report(SnapshotMetadata snapshot, long nanos) {
+        String line = settings.logPrefix() + " took a snapshot at index " + snapshot.getIndex() + ", "
+                + snapshot.getSizeBytes() + " bytes in " + nanos / 1_000_000 + " ms";
+        if (isTemporary) {
+            LOG.debug(line); // there may be many in a second
+        } else {
+            LOG.info(line);
+        }
     }
 
     /** Empty if there is no state to capture: the applier has halted or applies entries again, or a snapshot replaces the state. */
@@ -330,13 +378,18 @@ public final class SnapshotTaker {
 
     /** Deletes older snapshots and the part of the log that this one replaces. */
     private Mono<Void> tidy(Last newest) {
-        return services.snapshots().marked(newest.snapshot).flatMap(older -> compact(older, newest));
+        return services.snapshots()
+                .marked(newest.snapshot)
+                .flatMap(older -> compact(older, newest))
+                .doOnSuccess(done -> tidiedBytes = newest.logBytes);
     }
 
     private Mono<Void> compact(long older, Last newest) {
         long keep = newest.snapshot.getIndex() - settings.config().keepEntries();
-        long needed = keepsOthersFiles() ? newest.snapshot.getIndex() : Math.min(older, keep);
-        long upTo = Math.min(needed, heldForTransfers(newest));
+        // No start ever falls back on the older snapshot of a temporary log.
+        long unneeded = isTemporary ? tail.cut(newest.logBytes, newest.snapshot.getSizeBytes()) : older;
+        long needed = keepsOthersFiles() ? newest.snapshot.getIndex() : Math.min(unneeded, keep);
+        long upTo = mustMakeRoom() ? newest.snapshot.getIndex() : Math.min(needed, heldForTransfers(newest));
         return upTo > 0 ? services.log().compact(settings.groupId(), upTo) : Mono.empty();
     }
 
@@ -375,7 +428,9 @@ public final class SnapshotTaker {
     /** A follower needs the log after the snapshot that it gets, or it would need another snapshot at once. */
     private long heldForTransfers(Last newest) {
         SnapshotTransfers.Outgoing oldest = transfers.oldestOutgoing();
-        boolean affordable = oldest != null && newest.logBytes - oldest.logBytes() <= MAX_KEPT_FOR_TRANSFER_BYTES;
+        long most =
+                isTemporary ? Math.min(dueBytes(), MAX_KEPT_FOR_TRANSFER_BYTES / 2) * 2 : MAX_KEPT_FOR_TRANSFER_BYTES;
+        boolean affordable = oldest != null && newest.logBytes - oldest.logBytes() <= most;
         return oldest == null || !affordable ? Long.MAX_VALUE : oldest.index();
     }
 

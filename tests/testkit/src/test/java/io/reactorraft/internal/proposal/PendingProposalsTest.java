@@ -52,7 +52,8 @@ class PendingProposalsTest {
             node,
             members,
             applier,
-            new GroupClock(node.threads().wallClock(), node.threads().nanoTime(), () -> 0));
+            new GroupClock(node.threads().wallClock(), node.threads().nanoTime(), () -> 0),
+            () -> Long.MAX_VALUE);
 
     @BeforeEach
     void follow() {

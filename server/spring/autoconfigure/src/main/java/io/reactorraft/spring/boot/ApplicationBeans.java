@@ -13,6 +13,7 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -49,7 +50,9 @@ class ApplicationBeans {
             ConfigurableEnvironment environment,
             ObjectProvider<PropertySourcesPlaceholderConfigurer> files,
             ObjectProvider<RaftTuning> tuning) {
-        return NodeConfig.isTuned(environment, files) ? NodeConfig.of(tuning.getObject()) : RaftConfig.defaults();
+        return NodeConfig.isTuned(environment, files)
+                ? NodeConfig.of(tuning.getObject(), Binder.get(environment))
+                : RaftConfig.defaults();
     }
 
     @Bean

@@ -3,7 +3,9 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.spi.SettingRefusedException;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
@@ -40,9 +42,9 @@ final class NodeConfig {
         return false;
     }
 
-    static RaftConfig of(RaftTuning tuning) {
+    static RaftConfig of(RaftTuning tuning, Binder properties) {
         try {
-            return sizes(times(RaftConfig.defaults(), tuning), tuning);
+            return snapshots(sizes(times(RaftConfig.defaults(), tuning), tuning), tuning, properties);
         } catch (SettingRefusedException refused) {
             String property = PREFIX + propertyName(refused.setting());
             throw new InvalidRaftPropertyException(
@@ -60,8 +62,7 @@ final class NodeConfig {
                 .withSlowApply(tuning.slowApply())
                 .withSessionTimeout(tuning.sessionTimeout())
                 .withSlowSync(tuning.slowSync())
-                .withLeaseReads(tuning.leaseReads())
-                .withSnapshotPause(tuning.snapshotPause());
+                .withLeaseReads(tuning.leaseReads());
     }
 
     /** Where one is the lower bound of another, the upper one is first raised beyond both. */
@@ -77,9 +78,25 @@ final class NodeConfig {
                 .withMaxPendingReads(tuning.maxPendingReads())
                 .withProposeAllWindow(tuning.proposeAllWindow())
                 .withMaxSessions(tuning.maxSessions())
-                .withSnapshotLogBytes(tuning.snapshotLogSize().toBytes())
-                .withSnapshotEntries(tuning.snapshotEntries())
-                .withKeepEntries(tuning.keepEntries());
+                .withSnapshotEntries(tuning.snapshotEntries());
+    }
+
+    /** A temporary log has other defaults for these, so only what the application has set is passed on. */
+    private static RaftConfig snapshots(RaftConfig defaults, RaftTuning tuning, Binder properties) {
+        Predicate<String> isSet =
+                name -> properties.bind(PREFIX + name, Object.class).isBound();
+        RaftConfig config = defaults;
+        long logBytes = tuning.snapshotLogSize().toBytes();
+        if (logBytes != defaults.snapshotLogBytes() || isSet.test("snapshot-log-size")) {
+            config = config.withSnapshotLogBytes(logBytes);
+        }
+        if (!tuning.snapshotPause().equals(defaults.snapshotPause()) || isSet.test("snapshot-pause")) {
+            config = config.withSnapshotPause(tuning.snapshotPause());
+        }
+        if (tuning.keepEntries() != defaults.keepEntries() || isSet.test("keep-entries")) {
+            config = config.withKeepEntries(tuning.keepEntries());
+        }
+        return config;
     }
 
     /** {@code maxAppendBytes} is the property {@code max-append-size}. */

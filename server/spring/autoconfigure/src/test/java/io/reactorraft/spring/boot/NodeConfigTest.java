@@ -28,7 +28,9 @@ class NodeConfigTest {
         return NodeConfig.isTuned(
                         environment,
                         new StaticListableBeanFactory().getBeanProvider(PropertySourcesPlaceholderConfigurer.class))
-                ? NodeConfig.of(Binder.get(environment).bindOrCreate("reactor-raft.tuning", RaftTuning.class))
+                ? NodeConfig.of(
+                        Binder.get(environment).bindOrCreate("reactor-raft.tuning", RaftTuning.class),
+                        Binder.get(environment))
                 : RaftConfig.defaults();
     }
 
@@ -45,8 +47,10 @@ class NodeConfigTest {
                 .map(RecordComponent::getName)
                 .map(NodeConfig::propertyName)
                 .toList();
-        RaftConfig unset = NodeConfig.of(new Binder(new MapConfigurationPropertySource(Map.of()))
-                .bindOrCreate("reactor-raft.tuning", RaftTuning.class));
+        RaftConfig unset = NodeConfig.of(
+                new Binder(new MapConfigurationPropertySource(Map.of()))
+                        .bindOrCreate("reactor-raft.tuning", RaftTuning.class),
+                new Binder());
         assertThat(settings()).hasSizeGreaterThan(15);
         for (Method setting : settings()) {
             assertThat(properties).contains(NodeConfig.propertyName(setting.getName()));
@@ -101,5 +105,12 @@ class NodeConfigTest {
                 .isThrownBy(() -> config(Map.of("reactor-raft.tuning.max-proposal-size", "1GB")))
                 .satisfies(
                         refused -> assertThat(refused.property()).isEqualTo("reactor-raft.tuning.max-proposal-size"));
+    }
+
+    @Test
+    void onlyWhatIsSetCountsAsSetForATemporaryLog() {
+        assertThat(config(Map.of("reactor-raft.tuning.snapshot-log-size", "64MB")))
+                .usingRecursiveComparison()
+                .isEqualTo(RaftConfig.defaults().withSnapshotLogBytes(64L << 20));
     }
 }
