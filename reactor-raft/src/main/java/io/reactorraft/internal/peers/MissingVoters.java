@@ -93,8 +93,8 @@ final class MissingVoters {
                 Alarm.Kind.NO_MAJORITY,
                 "the group has no majority, and waits for voters that are listed and do not answer: "
                         + String.join(", ", addresses)
-                        + ". If they run, mend the network. If a machine is off, delete its pod, so that its address leaves the list."
-                        + " If no member runs at an address that stays listed: "
-                        + Advice.bootstrapWithout(addresses.get(0)));
+                        + ". If they run, mend the network. If a machine is off, take it off the list (kubectl delete pod NAME --force)."
+                        + " If no member runs at an address that stays listed, stop waiting for it ("
+                        + Advice.bootstrapWithout(addresses.get(0)) + ")");
     }
 }
