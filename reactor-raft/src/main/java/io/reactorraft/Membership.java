@@ -71,6 +71,19 @@ public interface Membership {
     String dataId(String id);
 
     /**
+     * Tells this group from every other group, also from one with the same name and members. It is hexadecimal, and lasts as long as the group. Empty
+     * until this node has applied the group's first entries. Any thread.
+     */
+    default String historyId() {
+        return "";
+    }
+
+    /** How often a {@link RaftNodeBuilder#forceNewCluster new cluster was forced}, as of the entries that this node has applied. Any thread. */
+    default long generation() {
+        return 0;
+    }
+
+    /**
      * Changes the group to exactly these members, in as many steps as it takes. A newer target replaces an older one.
      */
     Mono<List<Member>> reconcile(Collection<Member> target);

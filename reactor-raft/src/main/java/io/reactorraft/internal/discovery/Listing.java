@@ -2,6 +2,7 @@ package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.Member;
+import io.reactorraft.spi.RaftSchedulers;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,6 +54,8 @@ final class Listing {
             boolean isDue =
                     instance.nanoTime() - startedNanos >= settings.settle().toNanos();
             return Mono.defer(settings.discovery()::addresses)
+                    .subscribeOn(RaftSchedulers.offTimers())
+                    .cancelOn(RaftSchedulers.offTimers())
                     .switchIfEmpty(Mono.error(() -> new IllegalStateException("it completed without a list")))
                     .timeout(BootstrapRule.LONGEST_ROUND, instance.threads().timers())
                     .map(Listing::checked)

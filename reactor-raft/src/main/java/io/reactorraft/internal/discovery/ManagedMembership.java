@@ -40,6 +40,12 @@ final class ManagedMembership<C, R> implements Membership {
     }
 
     @Override
+    public String historyId() {
+        LocalNode<C, R> member = memberships.tenure().member();
+        return member == null ? "" : member.membership().historyId();
+    }
+
+    @Override
     public Mono<List<Member>> add(Member member) {
         return refusal();
     }

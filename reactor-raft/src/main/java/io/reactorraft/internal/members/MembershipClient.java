@@ -121,6 +121,16 @@ final class MembershipClient implements Membership {
         return HexFormat.of().formatHex(known(id).toByteArray());
     }
 
+    @Override
+    public String historyId() {
+        return HexFormat.of().formatHex(directory.roster().founding().toByteArray());
+    }
+
+    @Override
+    public long generation() {
+        return directory.roster().generation();
+    }
+
     private static ByteString parsed(String dataId) {
         try {
             return ByteString.copyFrom(HexFormat.of().parseHex(dataId));

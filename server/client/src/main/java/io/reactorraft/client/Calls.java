@@ -22,6 +22,9 @@ final class Calls {
     /** A server takes 4,096 requests and streams on one connection. If streams took all places, it would refuse the heartbeats. */
     static final int MAX_STREAMS = 2_048;
 
+    /** Changes that a watch fetches ahead of its subscriber. */
+    static final int MAX_UNREAD = 64;
+
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
 
     /** The pause between tries is an eighth of the time spent so far. So a short outage ends soon, and a long one costs little. */
@@ -34,14 +37,16 @@ final class Calls {
     private final Connections connections;
     private final Admission admission;
     private final Scheduler loop;
+    private final Scheduler callbacks;
     private final Duration timeout;
     private final Semaphore streams = new Semaphore(MAX_STREAMS);
     private final QuietLog warnings = new QuietLog(LOG, System::nanoTime);
 
-    Calls(Connections connections, Admission admission, Scheduler loop, Duration timeout) {
+    Calls(Connections connections, Admission admission, Network network, Duration timeout) {
         this.connections = connections;
         this.admission = admission;
-        this.loop = loop;
+        this.loop = network.loop();
+        this.callbacks = network.callbacks();
         this.timeout = timeout;
     }
 
@@ -56,7 +61,7 @@ final class Calls {
             Call call = new Call(effect);
             AtomicBoolean admitted = new AtomicBoolean();
             Mono<T> tries = tries(call, attempt).doFirst(() -> admitted.set(true));
-            return limited(call, admission.admit(bytes, tries), admitted::get);
+            return limited(call, admission.admit(bytes, tries), admitted::get).publishOn(callbacks);
         });
     }
 
@@ -115,6 +120,11 @@ final class Calls {
     /** As {@link #sessionStream}, but fails with {@link RaftException.Overloaded} while too many streams are open. */
     <T> Flux<T> stream(Function<Connection, Flux<T>> open) {
         return Flux.using(this::takePlace, taken -> sessionStream(open), Semaphore::release);
+    }
+
+    /** A {@link #stream} whose subscriber is the application. */
+    <T> Flux<T> watch(Function<Connection, Flux<T>> open) {
+        return stream(open).publishOn(callbacks, MAX_UNREAD);
     }
 
     private Semaphore takePlace() {

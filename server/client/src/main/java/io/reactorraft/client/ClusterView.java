@@ -11,7 +11,13 @@ import reactor.core.publisher.Flux;
  *
  * @param members where the members listen for clients, by their ids; a server of an earlier release tells none
  */
-record ClusterView(String serverId, ClusterLeadership leadership, Map<String, ServerAddress> members) {
+record ClusterView(
+        String serverId,
+        ClusterLeadership leadership,
+        Map<String, ServerAddress> members,
+        History history,
+        boolean takesBatches,
+        boolean isStoreFull) {
 
     /** The server's view now, and at each change. Ends with the connection, or when the server begins to stop. */
     static Flux<ClusterView> of(Connection connection) {
@@ -41,7 +47,10 @@ record ClusterView(String serverId, ClusterLeadership leadership, Map<String, Se
                         cluster.text("clusterId"),
                         leadership.number("term"),
                         leadership.findText("leader").orElse(null)),
-                members);
+                members,
+                History.read(cluster),
+                cluster.isTrue("batches"),
+                cluster.isTrue("storeFull"));
     }
 
     /** One member that advertises nonsense must not keep the client from the others. */

@@ -16,7 +16,6 @@ import io.rsocket.metadata.CompositeMetadataCodec;
 import io.rsocket.metadata.TaggingMetadataCodec;
 import io.rsocket.metadata.WellKnownMimeType;
 import io.rsocket.util.DefaultPayload;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
@@ -47,13 +46,14 @@ final class Connection {
 
     private final RSocket socket;
     private final ServerAddress address;
-    private final InetSocketAddress target;
+
     private final Supplier<@Nullable String> token;
     private final UnaryOperator<Throwable> cause;
     private final Map<String, Metadata> metadata = new ConcurrentHashMap<>(); // by route
     private final AtomicInteger requests = new AtomicInteger();
     private volatile boolean closed;
     private volatile boolean earlierRelease;
+    private volatile int era;
 
     /** What a request of one route carries beside its data. */
     private record Metadata(@Nullable String token, ByteString bytes) {}
@@ -65,25 +65,17 @@ final class Connection {
      * @param cause tells why the connection broke, given the error of RSocket
      */
     Connection(
-            RSocket socket,
-            ServerAddress address,
-            InetSocketAddress target,
-            Supplier<@Nullable String> token,
-            UnaryOperator<Throwable> cause) {
+            RSocket socket, ServerAddress address, Supplier<@Nullable String> token, UnaryOperator<Throwable> cause) {
+
         this.socket = socket;
         this.address = address;
-        this.target = target;
+
         this.token = token;
         this.cause = cause;
     }
 
     ServerAddress address() {
         return address;
-    }
-
-    /** One of the addresses that the host's name stands for. */
-    InetSocketAddress target() {
-        return target;
     }
 
     Mono<byte[]> request(String route, byte[] data) {
@@ -115,6 +107,15 @@ final class Connection {
     /** Answers how many requests were sent since the last call. */
     int takeRequestCount() {
         return requests.getAndSet(0);
+    }
+
+    void markEra(int admitted) {
+        era = admitted;
+    }
+
+    /** As {@link OwnCluster#admit} has answered. Revisions of two eras cannot be compared. */
+    int era() {
+        return era;
     }
 
     void markEarlierRelease() {

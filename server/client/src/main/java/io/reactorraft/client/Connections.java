@@ -4,6 +4,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.rsocket.QuietLog;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ final class Connections {
     private final Duration silence;
     private final Search search;
     private final KnownServers servers;
+    private final OwnCluster cluster = new OwnCluster();
     private final QuietLog warnings = new QuietLog(LOG, System::nanoTime);
     private final Sinks.Many<ClusterLeadership> leaderships =
             Sinks.many().replay().latest();
@@ -37,7 +39,7 @@ final class Connections {
     private Sinks.One<Connection> next = Sinks.one();
     private volatile @Nullable Connection current;
     private volatile ClientStatus status = new ClientStatus(null, null, false, null, List.of(), 0);
-    private @Nullable ClusterView view; // of the current connection
+    private volatile @Nullable ClusterView view; // of the current connection
     private @Nullable Connection probed; // whose probe is under way
     private @Nullable String trouble; // why the last probe of the current connection failed
     private boolean available;
@@ -55,7 +57,7 @@ final class Connections {
 
     /**
      * Waits until there is a connection. Fails with {@link RaftException.Stopped} once the client is closed, and with a {@link Failure} if
-     * no server ever let the client in, and all have refused it.
+     * all servers have refused the client from the start, or another cluster has taken their place.
      */
     Mono<Connection> current() {
         return Mono.defer(() -> {
@@ -89,6 +91,12 @@ final class Connections {
     /** A request has failed in a way for which its server may be to blame. */
     void doubt(Connection connection) {
         loop.schedule(() -> probe(connection));
+    }
+
+    /** Whether the client has a server, and that server says so. */
+    boolean shows(Predicate<ClusterView> fact) {
+        ClusterView now = view;
+        return now != null && fact.test(now);
     }
 
     ClientStatus status() {
@@ -128,7 +136,13 @@ final class Connections {
 
         @Override
         public void found(Search.Found found) {
-            servers.requireSameCluster(found.first());
+            Connection connection = found.connection();
+            ClusterView told = found.first();
+            if (shows(now ->
+                    now.serverId().equals(told.serverId()) && now.history().equals(told.history()))) {
+                throw Failure.unreachable("it is the server that the client has already");
+            }
+            connection.markEra(cluster.admit(told.history(), !available && servers.isGiven(connection.address())));
             adopt(found);
         }
 
@@ -143,7 +157,7 @@ final class Connections {
             if (servers.haveAllFailed()) {
                 warnings.warn("unreachable", "The client has no connection, and keeps trying: " + servers.failures());
             }
-            if (connects == 0 && servers.doAllRefuse()) {
+            if (connects == 0 ? servers.doAllRefuse() : servers.areReplaced()) {
                 takeWaiting().tryEmitError(Failure.misconfigured(servers.failures()));
             }
         }
@@ -201,6 +215,7 @@ final class Connections {
         if (connection == current) {
             view = now;
             servers.learn(now);
+            cluster.follow(now.history());
             show();
         }
     }

@@ -6,6 +6,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.resolver.NoopAddressResolverGroup;
+import io.reactorraft.coordination.RemoteCoordination;
 import io.reactorraft.rsocket.CertificateNames;
 import io.reactorraft.spi.RaftSchedulers;
 import io.rsocket.DuplexConnection;
@@ -13,8 +14,8 @@ import io.rsocket.core.RSocketConnector;
 import io.rsocket.metadata.WellKnownMimeType;
 import io.rsocket.transport.netty.RSocketLengthCodec;
 import io.rsocket.transport.netty.TcpDuplexConnection;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import javax.net.ssl.SSLEngine;
@@ -32,7 +33,6 @@ final class Dialler implements Network {
     /** The largest answer: a value of 1 MiB as base64, or the list of all instances, with room to spare. */
     static final int MAX_ANSWER_BYTES = 16 << 20;
 
-    private static final int KEEPALIVES_IN_A_SILENCE = 3;
     private static final int MAX_THREADS = 4;
 
     /** Less than {@link Search#GREETING_TIMEOUT}, so that the error names the handshake. */
@@ -44,6 +44,8 @@ final class Dialler implements Network {
 
     private final EventLoop eventLoop = THREADS.onServer(false).next();
     private final Scheduler loop = Schedulers.fromExecutorService(eventLoop);
+    private final Scheduler callbacks = RemoteCoordination.callbacks();
+    private final HostNames names = HostNames.ofThisMachine();
     private final Secrets secrets;
     private final Duration silence;
 
@@ -59,14 +61,39 @@ final class Dialler implements Network {
 
     @Override
     public Flux<InetSocketAddress> resolve(ServerAddress address) {
-        return Mono.fromCallable(() -> {
-                    loadNetty();
-                    return InetAddress.getAllByName(address.host());
-                })
+        return Mono.fromRunnable(this::loadNetty)
                 .subscribeOn(RaftSchedulers.blocking())
-                .onErrorMap(error -> Failure.unreachable("the host cannot be looked up: " + error.getMessage()))
-                .flatMapMany(Flux::fromArray)
-                .map(each -> new InetSocketAddress(each, address.port()));
+                .thenMany(names.resolve(address));
+    }
+
+    @Override
+    public Flux<InetSocketAddress> moved(ServerAddress address) {
+        return names.moved(address);
+    }
+
+    @Override
+    public Scheduler callbacks() {
+        return callbacks;
+    }
+
+    /** Begins a handshake, and shows nothing of this client. */
+    @Override
+    public Mono<Void> requirePlainText(ServerAddress address, InetSocketAddress target) {
+        return Mono.fromCallable(ClientTls.PemFiles.NONE::make)
+                .subscribeOn(RaftSchedulers.blocking())
+                .flatMap(tls -> tcp(target)
+                        .flatMap(open -> secure(open.addHandlerLast(new WireErrors(true)), tls, address)
+                                .doFinally(end -> open.dispose())))
+                .thenReturn(true)
+                .onErrorResume(error -> Mono.just(isAnswerInTls(error)))
+                .flatMap(speaksTls -> speaksTls
+                        ? Mono.error(
+                                Failure.misconfigured("the server speaks TLS, and the client has TLS switched off"))
+                        : Mono.empty());
+    }
+
+    private static boolean isAnswerInTls(Throwable error) {
+        return error instanceof Failure || error.getCause() instanceof CertificateException;
     }
 
     /** The first use of Reactor Netty unpacks native libraries, which must not happen on the loop. */
@@ -80,24 +107,30 @@ final class Dialler implements Network {
                 .dataMimeType(WellKnownMimeType.APPLICATION_JSON.getString())
                 .metadataMimeType(WellKnownMimeType.MESSAGE_RSOCKET_COMPOSITE_METADATA.getString())
                 .maxInboundPayloadSize(MAX_ANSWER_BYTES)
-                .keepAlive(silence.dividedBy(KEEPALIVES_IN_A_SILENCE), silence);
+                .keepAlive(KeepAlive.NEVER, KeepAlive.NEVER);
         WireErrors errors = new WireErrors(secrets.usesTls());
         return secrets.read()
                 .then(connector.connect(() -> open(address, target, errors)))
-                .map(socket -> new Connection(socket, address, target, secrets::token, errors::explain))
+                .map(socket -> new Connection(socket, address, secrets::token, errors::explain))
                 .onErrorMap(Connection::failure)
                 .contextWrite(Connection.QUIET);
     }
 
-    private Mono<DuplexConnection> open(ServerAddress address, InetSocketAddress target, WireErrors errors) {
-        TcpClient plain = TcpClient.newConnection()
+    private Mono<? extends reactor.netty.Connection> tcp(InetSocketAddress target) {
+        return TcpClient.newConnection()
                 .runOn(preferNative -> eventLoop, false)
                 .resolver(NoopAddressResolverGroup.INSTANCE)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .remoteAddress(() -> target);
+                .remoteAddress(() -> target)
+                .connect();
+    }
+
+    private Mono<DuplexConnection> open(ServerAddress address, InetSocketAddress target, WireErrors errors) {
         SslContext tls = secrets.tls();
-        return plain.connect()
-                .doOnNext(open -> open.addHandlerLast(errors).addHandlerLast(new RSocketLengthCodec()))
+        return tcp(target)
+                .doOnNext(open -> open.addHandlerLast(new KeepAlive(silence))
+                        .addHandlerLast(errors)
+                        .addHandlerLast(new RSocketLengthCodec()))
                 .flatMap(open -> (tls == null ? Mono.<Void>empty() : secure(open, tls, address))
                         .then(Mono.<DuplexConnection>fromSupplier(() -> new TcpDuplexConnection(open)))
                         .doOnError(error -> open.dispose())

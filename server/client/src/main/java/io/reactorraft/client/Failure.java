@@ -12,6 +12,8 @@ final class Failure extends RuntimeException {
     static final String PRECONDITION = "precondition";
     static final String UPGRADE_NEEDED = "upgrade-needed";
     static final String WRITER_ENDED = "writer-ended";
+    static final String FOREIGN = "foreign";
+    static final String UNANSWERED = "unanswered";
 
     private static final long serialVersionUID = 1;
     private static final String PROBLEM = "urn:reactor-raft:problem:";
@@ -25,7 +27,7 @@ final class Failure extends RuntimeException {
 
     /** Another server may do better. */
     private static final Set<String> OF_THE_SERVER =
-            Set.of(LOST, TLS, "no-leader", "not-ready", "outcome-unknown", "timeout");
+            Set.of(LOST, UNANSWERED, TLS, "no-leader", "not-ready", "outcome-unknown", "timeout");
 
     /** The servers and the client renew a token at different moments. */
     private static final Set<String> PASSING = Set.of(OVERLOADED, DISK_FULL, UNAUTHENTICATED);
@@ -53,6 +55,16 @@ final class Failure extends RuntimeException {
     /** Nothing changes until somebody changes the settings or the files of the client or the servers. */
     static Failure misconfigured(String why) {
         return new Failure(MISCONFIGURED, why, false, new Document());
+    }
+
+    /** The server belongs to another cluster. */
+    static Failure foreign(String why) {
+        return new Failure(FOREIGN, why, false, new Document());
+    }
+
+    /** A port with TLS does this to plain text, and so does a proxy without a server. */
+    static Failure unanswered() {
+        return new Failure(UNANSWERED, "the connection was closed without an answer", true, new Document());
     }
 
     /** TLS may also fail on a connection that stands, so a request may have been sent. */

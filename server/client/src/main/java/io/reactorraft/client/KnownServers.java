@@ -13,20 +13,18 @@ final class KnownServers {
     private final List<ServerAddress> given;
     private final Map<ServerAddress, Failure> failures = new LinkedHashMap<>();
     private List<ServerAddress> learnt = List.of();
-    private @Nullable String clusterId;
 
     KnownServers(List<ServerAddress> given) {
         this.given = given;
     }
 
-    /** Two clusters would each grant the same lock. So the first cluster that answers is the client's cluster for good. */
-    void requireSameCluster(ClusterView view) {
-        String other = view.leadership().clusterId();
-        if (clusterId != null && !clusterId.equals(other)) {
-            throw Failure.misconfigured("the server belongs to the cluster '" + other + "', and this client to '"
-                    + clusterId + "': correct the addresses, or restart the application to change the cluster");
-        }
-        clusterId = other;
+    boolean isGiven(ServerAddress address) {
+        return given.contains(address);
+    }
+
+    /** Whether another cluster has taken the place of the client's cluster. */
+    boolean areReplaced() {
+        return haveAllFailed() && given.stream().map(failures::get).allMatch(Failure.ofType(Failure.FOREIGN));
     }
 
     void learn(ClusterView view) {

@@ -50,6 +50,12 @@ final class Namespace {
                 named.getJobBuilder()
                         .setId(unlessEmpty(command.getJob().getId()))
                         .setInstance(unlessEmpty(command.getJob().getInstance()));
+            case BATCH ->
+                named.getBatchBuilder()
+                        .clearCommands()
+                        .addAllCommands(command.getBatch().getCommandsList().stream()
+                                .map(this::qualify)
+                                .toList());
             case BEAT, END -> {}
             default -> throw new AssertionError("a client does not send " + command.getChangeCase());
         }

@@ -11,8 +11,17 @@ interface Network {
     /** The thread of the sockets, on which the client also keeps its state and its timers. */
     Scheduler loop();
 
+    /** Where the application is told. A task may block. */
+    Scheduler callbacks();
+
     /** The addresses that the name of a host stands for. */
     Flux<InetSocketAddress> resolve(ServerAddress address);
+
+    /** The addresses that the name has now, and that {@link #resolve} does not show yet. Never fails. */
+    Flux<InetSocketAddress> moved(ServerAddress address);
+
+    /** Fails if the port proves to speak TLS. */
+    Mono<Void> requirePlainText(ServerAddress address, InetSocketAddress target);
 
     /** Has sent the setup of RSocket, and heard nothing yet. */
     Mono<Connection> connect(ServerAddress address, InetSocketAddress target);

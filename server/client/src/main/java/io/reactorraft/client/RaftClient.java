@@ -5,6 +5,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Coordination;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -17,7 +18,7 @@ import reactor.core.publisher.Mono;
  * client.coordination().lock("stock").hold(sale).subscribe();
  * }</pre>
  *
- * <p>Publishers signal on a thread of the client that must not block. A request is tried again until {@link
+ * <p>Publishers signal on threads that carry no heartbeats. A request is tried again until {@link
  * RaftClientBuilder#requestTimeout} is over. Then it fails with a {@link RaftException}, whose kinds mean what they mean in the engine:
  * only after {@link RaftException.OutcomeUnknown} may a write have been applied.
  */
@@ -63,6 +64,15 @@ public interface RaftClient {
     ClientStatus status();
 
     /**
+     * Why locks, jobs or maps cannot work even if the client is {@link ClientStatus#available available}: it has asked for a session and has
+     * none, or the store is full. Never blocks.
+     */
+    default Optional<String> obstacle() {
+        return Optional.empty();
+    }
+
+    /**
+     * Does nothing without a subscriber, and says so in the log.
      * Cancels all work under locks and leaderships, ends the session, and closes the connection. Waits at most 3 s for the work and the
      * servers. Later requests fail with {@link RaftException.Stopped}. Never fails.
      */

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -36,6 +37,7 @@ final class RemoteBackend implements Backend {
     private final ByteString secret = ByteString.copyFrom(Entropy.bytes(SECRET_BYTES));
 
     private final List<Supplier<Mono<Void>>> lastWork = new CopyOnWriteArrayList<>();
+    private volatile @Nullable String sessionFailure;
 
     RemoteBackend(String id, Namespace namespace, Connections connections, Calls calls, MapStore maps) {
         this.id = id;
@@ -74,7 +76,35 @@ final class RemoteBackend implements Backend {
     }
 
     @Override
+    public boolean takesBatches() {
+        return connections.shows(ClusterView::takesBatches);
+    }
+
+    /** Null: the latest request of the session was answered, or no session is wanted. */
+    @Nullable
+    String sessionFailure() {
+        return sessionFailure;
+    }
+
+    @Override
     public Mono<Result> propose(Command command) {
+        if (!command.hasOpen() && !command.hasBeat()) {
+            return send(command);
+        }
+        if (command.hasOpen() && sessionFailure == null) {
+            sessionFailure = "the client has no session yet";
+        }
+        String what = command.hasOpen() ? "the client gets no session: " : "the heartbeat of the session has failed: ";
+        return send(command)
+                .doOnNext(result -> {
+                    if (result.getOutcome() == Result.Outcome.DONE) {
+                        sessionFailure = null;
+                    }
+                })
+                .doOnError(error -> sessionFailure = what + error.getMessage());
+    }
+
+    private Mono<Result> send(Command command) {
         byte[] proposal = Proposal.newBuilder()
                 .setCommand(namespace.qualify(command))
                 .setSecret(secret)

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -20,6 +21,8 @@ import reactor.core.publisher.Mono;
 final class RemoteKeys<V> implements Keys<V> {
     /** Keys that the client asks for at a time. Servers also bound the bytes of a page. */
     static final int PAGE = 1_000;
+
+    private static final Pattern IMPOSSIBLE_SEGMENT = Pattern.compile("(^|/)[.]{0,2}/");
 
     private final Calls calls;
     private final Writes writes;
@@ -155,7 +158,7 @@ final class RemoteKeys<V> implements Keys<V> {
     }
 
     private Flux<Change<V>> changes(String prefix, long from) {
-        return Flux.defer(() -> calls.stream(new Watch(requirePrefix(prefix), from)::on))
+        return Flux.defer(() -> calls.watch(new Watch(requirePrefix(prefix), from)::on))
                 .map(change -> {
                     ByteString value = change.value();
                     return new Change<>(
@@ -183,6 +186,10 @@ final class RemoteKeys<V> implements Keys<V> {
     private static String requirePrefix(String prefix) {
         if (ByteString.copyFromUtf8(prefix).size() > Key.MAX_BYTES) {
             throw new RaftException.Rejected("a prefix has at most " + Key.MAX_BYTES + " bytes, as a key has");
+        }
+        if (IMPOSSIBLE_SEGMENT.matcher(prefix).find()) {
+            throw new RaftException.Rejected("no key can begin with '" + prefix
+                    + "': a key has no slash at its start, and no segment that is empty, . or ..");
         }
         return prefix;
     }

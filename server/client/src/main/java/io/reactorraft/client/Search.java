@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,8 @@ final class Search {
      * @param views begins with the latest view, and ends with the connection
      */
     record Found(Connection connection, ClusterView first, Flux<ClusterView> views) {}
+
+    private record LookUp(ServerAddress address, boolean isPastCache) {}
 
     /** Is asked and told on the loop. */
     interface Listener {
@@ -90,21 +93,24 @@ final class Search {
     private Flux<Long> round(
             List<ServerAddress> addresses, @Nullable Connection replaced, Function<Connection, Mono<Void>> test) {
         return Flux.fromIterable(addresses).concatMap(address -> {
-            lookUp(address, replaced, test);
+            lookUp(new LookUp(address, false), replaced, test);
+            loop.schedule(
+                    () -> lookUp(new LookUp(address, true), replaced, test), STAGGER.toMillis(), TimeUnit.MILLISECONDS);
             return Mono.delay(STAGGER, loop);
         });
     }
 
-    private void lookUp(ServerAddress address, @Nullable Connection replaced, Function<Connection, Mono<Void>> test) {
-        if (!underWay.add(address)) {
+    /** The present address is dialled, too: a load balancer may lead to another server. */
+    private void lookUp(LookUp lookUp, @Nullable Connection replaced, Function<Connection, Mono<Void>> test) {
+        if (!listener.wants(replaced) || !underWay.add(lookUp)) {
             return;
         }
-        network.resolve(address)
+        ServerAddress address = lookUp.address;
+        (lookUp.isPastCache ? network.moved(address) : network.resolve(address))
                 .collectList()
                 .publishOn(loop)
-                .doFinally(end -> underWay.remove(address))
+                .doFinally(end -> underWay.remove(lookUp))
                 .flatMapIterable(Search::shuffled)
-                .filter(target -> replaced == null || !target.equals(replaced.target()))
                 .index()
                 .flatMap(each ->
                         Mono.delay(STAGGER.multipliedBy(each.getT1()), loop).thenReturn(each.getT2()))
@@ -132,6 +138,9 @@ final class Search {
         network.connect(address, target)
                 .doOnNext(connection -> closing.update(connection::close))
                 .flatMap(Search::greet)
+                .onErrorResume(
+                        Failure.ofType(Failure.UNANSWERED),
+                        closed -> network.requirePlainText(address, target).then(Mono.error(closed)))
                 .delayUntil(found -> test.apply(found.connection))
                 .timeout(GREETING_TIMEOUT, Mono.error(Search::silent), loop)
                 .publishOn(loop)

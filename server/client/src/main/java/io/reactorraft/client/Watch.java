@@ -1,6 +1,7 @@
 package io.reactorraft.client;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.SynchronousSink;
 
@@ -11,14 +12,22 @@ final class Watch {
 
     private final String prefix;
     private volatile long next;
+    private volatile @Nullable Integer era;
 
     Watch(String prefix, long from) {
         this.prefix = prefix;
         this.next = from;
     }
 
-    /** The changes that this server tells. No queue may follow before the subscriber, or {@link #next} would pass unseen changes. */
+    /** The changes that this server tells. A queue that follows must outlast this stream, or {@link #next} would pass unseen changes. */
     Flux<Change<ByteString>> on(Connection connection) {
+        Integer before = era;
+        if (before != null && before != connection.era()) {
+            return Flux.error(
+                    new RevisionUnavailableException(
+                            "the cluster was restored or forced to begin anew, and may have lost changes that this watch has reported"));
+        }
+        era = connection.era();
         Document request = new Document().with("prefix", prefix).with("from", next == FROM_NOW_ON ? null : next);
         return connection.stream("watch", request).handle(this::follow);
     }

@@ -3,7 +3,6 @@ package io.reactorraft.client;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.rsocket.exceptions.ConnectionErrorException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +26,8 @@ final class WireErrors extends ChannelInboundHandlerAdapter {
         if (broken instanceof Failure) {
             return broken;
         }
-        if (!seen && !usesTls && !(reported instanceof ConnectionErrorException)) { // the error of missed keepalives
-            // A server with TLS does just this.
-            return Failure.lost(
-                    "the server closed the connection without an answer, and the client has TLS switched off");
+        if (!seen && !usesTls) {
+            return Failure.unanswered();
         }
         return broken == null || reported instanceof Failure ? reported : broken;
     }

@@ -4,7 +4,11 @@ import io.reactorraft.Codec;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.RemoteCoordination;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -14,6 +18,12 @@ final class WiredClient implements RaftClient {
     /** For work to end, and for the servers to hear of it. After this time, the session expires by itself. */
     static final Duration CLOSE_GRACE = Duration.ofSeconds(3);
 
+    /** So long after {@link #close}, the log says that nobody has subscribed. */
+    static final Duration UNSUBSCRIBED = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(WiredClient.class);
+
+    private final Network network;
     private final Settings settings;
     private final Connections connections;
     private final Calls calls;
@@ -21,14 +31,19 @@ final class WiredClient implements RaftClient {
     private final RemoteBackend backend;
     private final Mono<Void> closing;
     private @Nullable Coordination coordination;
+    private volatile boolean isClosing;
 
     WiredClient(Network network, Settings settings) {
         Scheduler loop = network.loop();
         Namespace namespace = new Namespace(settings.namespace());
+        this.network = network;
         this.settings = settings;
         this.connections = new Connections(network, settings.addresses(), settings.silenceTimeout());
         this.calls = new Calls(
-                connections, new Admission(loop, Admission.UNDER_WAY, Admission.ALL), loop, settings.requestTimeout());
+                connections,
+                new Admission(loop, Admission.UNDER_WAY, Admission.ALL),
+                network,
+                settings.requestTimeout());
         this.writes = new Writes(calls, loop);
         this.backend = new RemoteBackend(
                 settings.id(), namespace, connections, calls, new RemoteMaps(calls, writes, loop, namespace));
@@ -37,6 +52,7 @@ final class WiredClient implements RaftClient {
                 .timeout(CLOSE_GRACE, Mono.empty(), loop)
                 .then(connections.close())
                 .doOnTerminate(network::close)
+                .doFirst(() -> isClosing = true)
                 .cache(); // goes on if the subscriber cancels
     }
 
@@ -60,12 +76,16 @@ final class WiredClient implements RaftClient {
 
     @Override
     public Flux<ClusterLeadership> leadership() {
-        return connections.leadership();
+        return connections.leadership().publishOn(network.callbacks(), 1).onBackpressureLatest();
     }
 
     @Override
     public Mono<Void> ready() {
-        return connections.current().onErrorMap(Failure.class, Failure::toError).then();
+        return connections
+                .current()
+                .onErrorMap(Failure.class, Failure::toError)
+                .then()
+                .publishOn(network.callbacks());
     }
 
     @Override
@@ -75,6 +95,23 @@ final class WiredClient implements RaftClient {
 
     @Override
     public Mono<Void> close() {
-        return closing;
+        network.loop().schedule(this::warnUnlessClosing, UNSUBSCRIBED.toMillis(), TimeUnit.MILLISECONDS);
+        return closing.publishOn(network.callbacks());
+    }
+
+    private void warnUnlessClosing() {
+        if (!isClosing) {
+            LOG.warn(
+                    "The client {} stays open until somebody subscribes to the result of close(). Call close().block() to close it now.",
+                    id());
+        }
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+        return connections.shows(ClusterView::isStoreFull)
+                ? Optional.of(
+                        "the store of the servers is full, and refuses new keys, entries of maps and locks of ShedLock: delete keys, or raise the quota")
+                : Optional.ofNullable(backend.sessionFailure());
     }
 }

@@ -3,12 +3,22 @@ package io.reactorraft.client;
 import static io.reactorraft.client.ScriptedCluster.refuse;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.reactorraft.Codec;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 /** Which server the client talks to. */
 class ConnectionsTest {
@@ -158,5 +168,71 @@ class ConnectionsTest {
                         new ClusterLeadership("test", 5, "s1"),
                         new ClusterLeadership("test", 5, null),
                         new ClusterLeadership("test", 6, "s3"));
+    }
+
+    @Test
+    void aClientDialsItsLoadBalancerAgain() {
+        cluster.balancers.putAll(Map.of("balancer", "s1", "s2", "s1", "s3", "s1"));
+        RaftClient client = connectedTo("balancer:1");
+        cluster.server("s1").isCutOff = true;
+        cluster.balancers.put("balancer", "s2");
+
+        cluster.pass(SILENCE.plus(SECOND));
+
+        assertThat(client.status().available()).isTrue();
+        assertThat(cluster.server("s2").openConnections()).isOne();
+    }
+
+    @Test
+    void aMovedServerIsFoundWhileJavaHasItsFormerAddress() {
+        cluster.server("s1").kill();
+        cluster.moves.put("s1", "s2");
+        CompletableFuture<Void> ready = cluster.client("s1:1").ready().toFuture();
+
+        cluster.pass(SECOND);
+
+        assertThat(ready).isCompleted();
+    }
+
+    @Test
+    void dnsAddsOnlyWhatJavaLacks() {
+        HostNames.Source dns = host -> Mono.just(List.of("127.0.0.1", "127.0.0.2"));
+        ServerAddress address = ServerAddress.parse("raft:1");
+
+        StepVerifier.create(new HostNames(host -> Mono.just(List.of("127.0.0.1")), dns).moved(address))
+                .expectNext(new InetSocketAddress("127.0.0.2", 1))
+                .verifyComplete();
+        StepVerifier.create(new HostNames(host -> Mono.error(new UnknownHostException()), dns).moved(address))
+                .expectNextCount(2)
+                .verifyComplete();
+    }
+
+    @Test
+    void aFullStoreIsAnObstacleUntilThereIsRoom() {
+        cluster.server("s1").moreFields += "'storeFull':true,";
+        RaftClient client = connectedTo("s1:1");
+        assertThat(client.obstacle().orElseThrow()).contains("is full");
+
+        cluster.server("s1").kill();
+        cluster.pass(SECOND);
+        assertThat(client.status().available()).isTrue();
+        assertThat(client.obstacle()).isEmpty();
+    }
+
+    @Test
+    void aCloseWithoutASubscriberIsLogged() {
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        Logger log = (Logger) LoggerFactory.getLogger(WiredClient.class);
+        log.setLevel(Level.WARN);
+        log.addAppender(logged);
+        RaftClient forgotten = connectedTo("s1:1");
+
+        var unused = forgotten.close();
+        connectedTo("s1:1").close().subscribe();
+        cluster.pass(WiredClient.UNSUBSCRIBED);
+
+        log.detachAppender(logged);
+        assertThat(logged.list).singleElement().asString().contains(forgotten.id() + " stays open");
     }
 }

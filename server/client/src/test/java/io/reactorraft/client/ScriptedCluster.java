@@ -30,6 +30,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Servers in virtual time, whose answers a test scripts. The server {@code s1} listens at {@code s1:1}, and so on. */
@@ -41,6 +42,12 @@ final class ScriptedCluster implements Network {
     private String leader = "s1";
     private long writers;
 
+    /** Where a load balancer leads new connections. */
+    final Map<String, String> balancers = new HashMap<>();
+
+    /** Where DNS has a host now, while Java's cache does not know it. */
+    final Map<String, String> moves = new HashMap<>();
+
     /** A request that has reached a server. */
     record Sent(String server, String route, Document data) {}
 
@@ -49,6 +56,7 @@ final class ScriptedCluster implements Network {
         private final String id;
         private final List<Socket> sockets = new ArrayList<>();
         String clusterId = "test";
+        String moreFields = "'history':'a1',";
         long term = 5;
         boolean isDown;
         boolean hangs;
@@ -105,8 +113,8 @@ final class ScriptedCluster implements Network {
                     .map(each ->
                             "{'id':'%s','rsocket':%s}".formatted(each, isEarlierRelease ? null : "'" + each + ":1'"))
                     .collect(Collectors.joining(","));
-            return "{'clusterId':'%s','id':'%s','term':%d,'leader':'%s','members':[%s]}"
-                    .formatted(clusterId, id, term, leader, members);
+            return "{%s'clusterId':'%s','id':'%s','term':%d,'leader':'%s','members':[%s]}"
+                    .formatted(isEarlierRelease ? "" : moreFields, clusterId, id, term, leader, members);
         }
     }
 
@@ -218,18 +226,35 @@ final class ScriptedCluster implements Network {
     @Override
     public Mono<Connection> connect(ServerAddress address, InetSocketAddress target) {
         return Mono.fromSupplier(() -> {
-            Server server = server(address.host());
+            Server server = server(balancers.getOrDefault(target.getHostString(), target.getHostString()));
             if (server.isDown) {
                 throw Failure.unreachable("connection refused");
             }
             Socket socket = new Socket(server);
             server.sockets.add(socket);
-            return new Connection(socket, address, target, () -> null, error -> error);
+            return new Connection(socket, address, () -> null, error -> error);
         });
     }
 
     @Override
     public void close() {}
+
+    @Override
+    public Scheduler callbacks() {
+        return Schedulers.immediate();
+    }
+
+    @Override
+    public Flux<InetSocketAddress> moved(ServerAddress address) {
+        return Mono.justOrEmpty(moves.get(address.host()))
+                .map(host -> InetSocketAddress.createUnresolved(host, 1))
+                .flux();
+    }
+
+    @Override
+    public Mono<Void> requirePlainText(ServerAddress address, InetSocketAddress target) {
+        return Mono.empty();
+    }
 
     /** With what the call has failed by now. */
     static Throwable failure(CompletableFuture<?> call) {

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
@@ -71,7 +73,7 @@ class StreamsTest {
                 .thenCancel()
                 .verify(PATIENCE);
 
-        assertThat(starts()).containsExactly(1L, 3L);
+        assertThat(starts()).containsExactly(1L, Calls.MAX_UNREAD + 1L);
     }
 
     @Test
@@ -102,7 +104,7 @@ class StreamsTest {
         cluster.on("watch", List.of(refuse("compacted"), Flux.just(put(51)).concatWith(Flux.never())));
         Connections connections = new Connections(cluster, ServerAddress.parseAll(List.of("s1:1")), SECOND);
         Calls calls = new Calls(
-                connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster.loop(), SECOND);
+                connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster, SECOND);
         MapStore maps =
                 new RemoteMaps(calls, new Writes(calls, cluster.loop()), cluster.loop(), new Namespace("default"));
         List<Integer> sizes = new ArrayList<>();
@@ -146,5 +148,14 @@ class StreamsTest {
                 .isInstanceOf(RaftException.Rejected.class)
                 .hasMessageContainingAll("s1:1", "ranges", "upgrade the servers");
         assertThat(client.leadership().next().toFuture()).isCompletedWithValue(new ClusterLeadership("test", 5, "s1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/config/", "/", "a//", "./a", "a/../b"})
+    void aPrefixThatNoKeyCanHaveIsRefused(String prefix) {
+        Keys<String> all = cluster.client("s1:1").keys(Codec.utf8());
+
+        assertThat(failure(all.range(prefix).then().toFuture())).hasMessageContaining("no key can begin with");
+        assertThat(failure(all.watch(prefix).then().toFuture())).hasMessageContaining("no key can begin with");
     }
 }

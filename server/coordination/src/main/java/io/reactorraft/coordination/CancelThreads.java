@@ -21,6 +21,11 @@ final class CancelThreads {
 
     /** Idle threads end by themselves. A running task is never interrupted. */
     static Scheduler start(String instance, int maxThreads) {
+        return Schedulers.fromExecutor(pool("raft-cancel-" + instance, maxThreads));
+    }
+
+    /** The same threads under another name. */
+    static Executor pool(String name, int maxThreads) {
         HandOver queue = new HandOver();
         Executor pool = new ThreadPoolExecutor(
                 0,
@@ -28,9 +33,9 @@ final class CancelThreads {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 queue,
-                task -> daemon(task, instance),
+                task -> daemon(task, name),
                 (task, full) -> queue.enqueue(task));
-        return Schedulers.fromExecutor(task -> submit(pool, task));
+        return task -> submit(pool, task);
     }
 
     /** Takes the pool's own lock for a moment, which {@link BlockHoundRules} allows by this method's name. */
@@ -38,8 +43,8 @@ final class CancelThreads {
         pool.execute(task);
     }
 
-    private static Thread daemon(Runnable task, String instance) {
-        Thread thread = new Thread(task, "raft-cancel-" + instance);
+    private static Thread daemon(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;
     }

@@ -1,7 +1,10 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** The door through which the client of a server gets its {@link Coordination}. Not for applications. */
 public final class RemoteCoordination {
@@ -25,5 +28,11 @@ public final class RemoteCoordination {
     public static Duration requireSessionTime(Duration time) {
         LocalCoordination.requireSessionTime(time, Duration.ofMillis(Limits.MIN_CLIENT_SESSION_MILLIS));
         return time;
+    }
+
+    /** Threads for the subscribers of one client. A task may block, and idle threads end by themselves. */
+    public static Scheduler callbacks() {
+        return Schedulers.fromExecutor(new CallbackThreads(
+                CancelThreads.pool("raft-callback", CallbackThreads.MAX_THREADS), RaftSchedulers.timers()));
     }
 }

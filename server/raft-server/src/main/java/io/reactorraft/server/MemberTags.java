@@ -1,6 +1,7 @@
 package io.reactorraft.server;
 
 import io.reactorraft.Member;
+import io.reactorraft.server.backup.Predecessor;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class MemberTags {
         if (rsocket != null) {
             tags.put("rsocket", rsocketAddress(config, rsocket).toString());
         }
+        tags.putAll(Predecessor.tags(config.dataDir()));
         return tags;
     }
 

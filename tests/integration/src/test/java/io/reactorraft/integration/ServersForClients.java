@@ -32,7 +32,7 @@ final class ServersForClients implements AutoCloseable {
         return members;
     }
 
-    private String address(String id) {
+    String address(String id) {
         return "127.0.0.1:" + rsocketPorts.get(members.ids().indexOf(id));
     }
 

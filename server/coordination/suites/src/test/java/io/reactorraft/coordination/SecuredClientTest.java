@@ -37,6 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.netty.Connection;
+import reactor.netty.DisposableServer;
+import reactor.netty.tcp.TcpServer;
 
 /** The client against one real server with TLS and tokens. */
 @Isolated
@@ -163,14 +166,56 @@ class SecuredClientTest {
 
     @Test
     void aClientWithoutTlsSaysSo() {
-        RaftClient client = client(servers.client());
+        assertRejected(put(servers.client()), "the server speaks TLS, and the client has TLS switched off");
+    }
+
+    @Test
+    void aProxyWithoutAServerIsNotTakenForTls() {
+        DisposableServer proxy = TcpServer.create()
+                .host(Servers.HOST)
+                .doOnConnection(Connection::dispose)
+                .bindNow();
+        RaftClient client = client(RaftClient.builder(Servers.HOST + ":" + proxy.port()));
         client.leadership().subscribe();
 
         String failure = Flux.interval(Duration.ofMillis(10))
                 .mapNotNull(tick -> client.status().lastFailure())
                 .blockFirst(PATIENCE);
 
-        assertThat(failure).contains("the client has TLS switched off");
+        proxy.disposeNow();
+        assertThat(failure).isNotNull().doesNotContain("TLS");
+    }
+
+    @Test
+    void aReadTokenIsAnObstacleUntilItIsReplaced() throws IOException {
+        RaftClient client = client(trusting().tokenFile(write("mistaken", READER)));
+        Mono<String> work = client.coordination().lock("mistaken").hold(Mono.just("done"));
+        assertRejected(work, "lacks a right");
+        assertThat(client.obstacle().orElseThrow()).contains("gets no session", "lacks a right");
+
+        write("mistaken", WRITER + "\n");
+
+        assertThat(work.retry().block(PATIENCE)).isEqualTo("done");
+        assertThat(client.obstacle()).isEmpty();
+    }
+
+    @Test
+    void subscribersMayWaitForTheClient() {
+        RaftClient client = client(trusting().token(() -> WRITER));
+        Keys<String> keys = client.keys(Codec.utf8());
+        long from = keys.put("waits/1", "a").blockOptional(PATIENCE).orElseThrow();
+        List<Mono<?>> signals = List.of(
+                keys.get("waits/1"),
+                keys.watch("waits/", from).next(),
+                keys.range("waits/").next(),
+                client.leadership().next(),
+                client.coordination().map("waits", Codec.utf8()).put("a", "b"));
+
+        Flux<Long> nested = Flux.fromIterable(signals)
+                .flatMap(signal ->
+                        signal.map(told -> keys.put("nested", "x").toFuture().join()));
+
+        assertThat(nested.count().block(PATIENCE)).isEqualTo(signals.size());
     }
 
     @Test

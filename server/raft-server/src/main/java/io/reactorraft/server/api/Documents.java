@@ -18,6 +18,7 @@ import io.reactorraft.coordination.store.Versioned;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.coordination.store.proto.Settings;
 import io.reactorraft.server.EnumNames;
+import io.reactorraft.server.backup.Predecessor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -78,10 +79,18 @@ public final class Documents {
                 .put("clusterId", replica.clusterId())
                 .put("id", replica.node().id())
                 .put("leader", leadership.leaderId())
-                .put("term", leadership.term());
+                .put("term", leadership.term())
+                .put("history", replica.node().membership().historyId())
+                .put("generation", replica.node().membership().generation())
+                .put("batches", true)
+                .put("storeFull", replica.isStoreFull());
         ArrayNode members = body.putArray("members");
         for (Peer peer : replica.node().status().peers()) {
             Member member = peer.member();
+            if (member.tags().containsKey(Predecessor.NAME_TAG)) {
+                body.put("restoredFrom", member.tags().get(Predecessor.NAME_TAG))
+                        .put("restoredFromHistory", member.tags().get(Predecessor.HISTORY_TAG));
+            }
             members.addObject()
                     .put("id", member.id())
                     .put("rsocket", member.tags().get("rsocket"))

@@ -263,8 +263,11 @@ public final class Operations {
     public static Mono<Flux<ByteBuffer>> backup(
             Replica replica, Consistency consistency, long nowMillis, Duration timeout) {
         KeyValueStore store = replica.store();
-        Supplier<Flux<ByteBuffer>> backup = () ->
-                BackupStream.of(BackupStream.header(replica.clusterId(), store.revision(), nowMillis), store.backup());
+        Supplier<Flux<ByteBuffer>> backup = () -> BackupStream.of(
+                BackupStream.header(replica.clusterId(), store.revision(), nowMillis).toBuilder()
+                        .setHistoryId(replica.node().membership().historyId())
+                        .build(),
+                store.backup());
         Mono<Flux<ByteBuffer>> read = consistency == Consistency.STALE
                 ? replica.node().inspect(backup)
                 : replica.node().read(consistency, backup);

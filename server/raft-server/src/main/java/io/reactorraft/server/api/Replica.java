@@ -25,6 +25,14 @@ public record Replica(
         ClientSessions sessions,
         String clusterId) {
 
+    /** A lock of ShedLock takes less. */
+    private static final long SMALL_ENTRY_BYTES = 1 << 10;
+
+    /** Whether the store has no room for a small entry. Any thread. */
+    public boolean isStoreFull() {
+        return store.bytes() + SMALL_ENTRY_BYTES > store.settings().getQuotaBytes();
+    }
+
     /** Whose state was found to differ, of those that are still members; null: nobody's. Any thread. */
     public @Nullable Divergence divergence() {
         Divergence found = store.divergence();

@@ -6,6 +6,7 @@ import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.BackupHeader;
 import io.reactorraft.server.SettingText;
 import io.reactorraft.server.backup.BackupReader;
+import io.reactorraft.server.backup.Predecessor;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -105,6 +106,7 @@ final class RestoreCommand extends Subcommand implements Callable<Integer> {
                     .members(members)
                     .found(store.snapshot().doOnNext(part -> unfinished.requireGoingOn()))
                     .block();
+            Predecessor.write(directory, header);
             unfinished.finish(() -> MemberFile.of(member, cluster, members).write(directory));
         }
         tell(

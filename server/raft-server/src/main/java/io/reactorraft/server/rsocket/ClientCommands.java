@@ -9,33 +9,64 @@ import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Problems;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Decides which commands of the coordination a client may propose. A kind of command that is not named here is refused. */
-record ClientCommands(ClientSessions sessions, SessionSecret secret) {
+record ClientCommands(ClientSessions sessions, SessionSecret secret, AtomicReference<@Nullable Proof> proven) {
+
+    /** Acquires and releases in one entry. */
+    static final int MAX_BATCH = 128;
 
     private static final Result NO_SESSION =
             Result.newBuilder().setOutcome(Result.Outcome.NO_SESSION).build();
+
+    /** The latest session that a connection has shown to be its own. A session's caller never changes, so one look at the state is enough. */
+    record Proof(long session, SessionSecret secret) {}
 
     Mono<Result> propose(Command command) {
         return switch (command.getChangeCase()) {
             case OPEN -> sessions.backend().propose(opening(command.getOpen()));
             case BEAT -> ofSession(command.getBeat().getSession(), command);
             case END -> ofSession(endedByOwner(command.getEnd()), command);
-            case ACQUIRE -> {
-                requireRequest(
-                        command.getAcquire().getName(), command.getAcquire().getRequest());
-                yield ofSession(command.getAcquire().getSession(), command);
-            }
-            case RELEASE -> {
-                requireRequest(
-                        command.getRelease().getName(), command.getRelease().getRequest());
-                yield ofSession(command.getRelease().getSession(), command);
-            }
+            case ACQUIRE, RELEASE -> ofSession(sessionOfRequest(command), command);
+            case BATCH -> ofBatch(command);
             case JOB -> ofJob(command);
             case FREE -> sessions.backend().propose(command); // its route has asked for the role admin
             default -> throw Problem.invalid("command", "is none that a client may propose");
         };
+    }
+
+    private static long sessionOfRequest(Command command) {
+        if (command.hasAcquire()) {
+            requireRequest(command.getAcquire().getName(), command.getAcquire().getRequest());
+            return command.getAcquire().getSession();
+        }
+        if (command.hasRelease()) {
+            requireRequest(command.getRelease().getName(), command.getRelease().getRequest());
+            return command.getRelease().getSession();
+        }
+        throw Problem.invalid("batch", "holds only acquires and releases");
+    }
+
+    private Mono<Result> ofBatch(Command command) {
+        List<Command> all = command.getBatch().getCommandsList();
+        long[] named = all.stream()
+                .mapToLong(ClientCommands::sessionOfRequest)
+                .distinct()
+                .toArray();
+        if (named.length != 1 || all.size() > MAX_BATCH) {
+            throw Problem.invalid("batch", "holds 1 to " + MAX_BATCH + " commands of one session");
+        }
+        return ofSession(named[0], command)
+                .map(result -> result.getOutcome() == Result.Outcome.NO_SESSION
+                        ? Result.newBuilder()
+                                .addAllResults(Collections.nCopies(all.size(), NO_SESSION))
+                                .build()
+                        : result);
     }
 
     private Command opening(Open open) {
@@ -84,7 +115,14 @@ record ClientCommands(ClientSessions sessions, SessionSecret secret) {
 
     /** A session that does not exist gets no entry in the log: another client may have opened it by then. */
     private Mono<Result> ofSession(long session, Command command) {
+        Proof proof = new Proof(session, secret);
+        if (command.hasEnd() || command.hasBeat()) {
+            proven.set(null); // so a session that has ended is noticed
+        } else if (proof.equals(proven.get())) {
+            return sessions.backend().propose(command);
+        }
         return secret.owns(sessions, session)
+                .doOnNext(lives -> proven.set(lives && !command.hasEnd() ? proof : null))
                 .flatMap(lives -> lives ? sessions.backend().propose(command) : Mono.just(NO_SESSION));
     }
 }

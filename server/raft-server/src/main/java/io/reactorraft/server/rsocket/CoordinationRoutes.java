@@ -21,7 +21,9 @@ import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RulesInForce;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -46,14 +48,15 @@ record CoordinationRoutes(Readiness gate, Duration timeout, Routes.Client client
     }
 
     List<Route> routes() {
+        AtomicReference<ClientCommands.@Nullable Proof> proven = new AtomicReference<>();
         return List.of(
-                new Route.Single("coordination.propose", Role.WRITE, this::propose),
+                new Route.Single("coordination.propose", Role.WRITE, call -> propose(call, proven)),
                 new Route.Single("coordination.ask", Role.READ, this::ask),
                 new Route.Stream("coordination.follow", this::follow),
                 new Route.Stream("coordination.news", this::news));
     }
 
-    private Mono<byte[]> propose(Call call) {
+    private Mono<byte[]> propose(Call call, AtomicReference<ClientCommands.@Nullable Proof> proven) {
         Proposal proposal = ClientMessages.read(Proposal.parser(), call.data());
         SessionSecret secret = SessionSecret.of(proposal.getSecret());
         Command command = proposal.getCommand();
@@ -63,7 +66,7 @@ record CoordinationRoutes(Readiness gate, Duration timeout, Routes.Client client
                     .requireAdministrator(
                             "freeing the lock '" + lock + "'", call.metadata().token());
         }
-        return single("the change", sessions -> new ClientCommands(sessions, secret).propose(command));
+        return single("the change", sessions -> new ClientCommands(sessions, secret, proven).propose(command));
     }
 
     private Mono<byte[]> ask(Call call) {

@@ -16,6 +16,7 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Answer;
+import io.reactorraft.coordination.proto.Batch;
 import io.reactorraft.coordination.proto.Beat;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.End;
@@ -61,6 +62,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -203,6 +205,36 @@ class CoordinationRoutesTest {
                                 .build())
                         .getInstancesList())
                 .isEmpty();
+    }
+
+    @Test
+    void aBatchHoldsRequestsOfOneOwnSession() {
+        long alice = open("alice", ALICE);
+        long bob = open("bob", BOB);
+        Command both = batch(List.of(acquire(alice), release(alice)));
+
+        assertThat(propose(both, ALICE).getResultsList())
+                .map(Result::getOutcome)
+                .containsExactly(Outcome.DONE, Outcome.DONE);
+        refused(() -> propose(both, BOB), "forbidden");
+        for (List<Command> wrong : List.of(
+                List.<Command>of(),
+                List.of(acquire(alice), release(bob)),
+                List.of(end(alice)),
+                List.of(both),
+                Collections.nCopies(ClientCommands.MAX_BATCH + 1, acquire(alice)))) {
+            refused(() -> propose(batch(wrong), ALICE), "invalid");
+        }
+        propose(end(alice), ALICE);
+        assertThat(propose(both, ALICE).getResultsList())
+                .map(Result::getOutcome)
+                .containsExactly(Outcome.NO_SESSION, Outcome.NO_SESSION);
+    }
+
+    private static Command batch(List<Command> commands) {
+        return Command.newBuilder()
+                .setBatch(Batch.newBuilder().addAllCommands(commands))
+                .build();
     }
 
     @Test

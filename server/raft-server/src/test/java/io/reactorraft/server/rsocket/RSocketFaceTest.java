@@ -205,7 +205,8 @@ class RSocketFaceTest {
     void theClusterIsShownNowAndWithEachLeader() {
         StepVerifier.create(client.requestStream(payload("cluster", "")).map(RSocketFaceTest::text))
                 .expectNext(
-                        "{\"clusterId\":\"test\",\"id\":\"n1\",\"leader\":\"n1\",\"term\":3,\"members\":["
+                        "{\"clusterId\":\"test\",\"id\":\"n1\",\"leader\":\"n1\",\"term\":3,\"history\":\"\",\"generation\":0,"
+                                + "\"batches\":true,\"storeFull\":false,\"members\":["
                                 + "{\"id\":\"n1\",\"rsocket\":null,\"voter\":true},{\"id\":\"n2\",\"rsocket\":null,\"voter\":false}]}")
                 .then(() -> node.leadership(4, Role.FOLLOWER, null))
                 .expectNextMatches(shown -> shown.contains("\"leader\":null"))

@@ -34,7 +34,7 @@ public final class RaftClientKeys implements Contender.Writes, Contender.Reads {
         }
     }
 
-    private static List<String> serve(Place place) {
+    static List<String> serve(Place place) {
         List<String> command = Java.plain().command();
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-jar", System.getProperty(SERVER_JAR), "serve", "--id", Place.id(place.index())));

@@ -17,6 +17,7 @@ enum Subject {
     LOCKS(
             "lock-1,lock-64,handover-8",
             Entrant.ours("reactor-raft", RaftLocks.class),
+            new Entrant("reactor-raft-client", RaftClientLocks.class.getName(), 2, null),
             Entrant.peer("curator", "CuratorLocks", 2),
             Entrant.ours("reactor-raft-unsynced", RaftLocks.Unsynced.class),
             Entrant.peer("hazelcast", "HazelcastLocks", 0)),

@@ -131,7 +131,7 @@ class SeatedGroupTest {
                                 .contains(
                                         lost.get(0).self.address(),
                                         lost.get(1).self.address(),
-                                        "delete its pod");
+                                        "kubectl delete pod NAME --force");
                     });
         }
 

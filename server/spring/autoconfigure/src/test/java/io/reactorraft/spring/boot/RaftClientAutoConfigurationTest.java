@@ -91,6 +91,28 @@ class RaftClientAutoConfigurationTest {
     }
 
     @Test
+    void twoInstancesWithOneIdBothShowTheLeader() throws Exception {
+        try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
+            RaftNode<?, ?> node = raft.node();
+            Election ofFirst = Coordination.of(node).leadership(ApplicationLeadership.NAME);
+            Election ofSecond = Coordination.of(node).leadership(ApplicationLeadership.NAME);
+            node.start().block(Soon.LIMIT);
+            try (ApplicationLeadership first = new ApplicationLeadership(() -> ofFirst, "default", node.id());
+                    ApplicationLeadership second = new ApplicationLeadership(() -> ofSecond, "default", node.id())) {
+                first.stand();
+                first.decided().block(Soon.LIMIT);
+                second.stand();
+                second.decided().block(Soon.LIMIT);
+                assertThat(second.current().leaderId()).isEqualTo(node.id());
+                assertThat(second.isLeader()).isFalse();
+
+                first.withdraw();
+                Soon.until("the second leads", second::isLeader);
+            }
+        }
+    }
+
+    @Test
     void theWorkOfALeadershipEndsWithItAndTheNextTermIsHigher() {
         try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
             RaftNode<?, ?> node = raft.node();

@@ -42,6 +42,9 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     /** A subscriber that blocks must not keep the leadership from other instances for ever. */
     private static final Duration LONGEST_CANCEL = Duration.ofSeconds(5);
 
+    /** An instance hears of its own grant at about the time at which the servers show it. */
+    private static final Duration OWN_GRANT = Duration.ofSeconds(1);
+
     private final Supplier<Election> election;
     private final String group;
     private final String instance;
@@ -92,9 +95,13 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
                 .leaders()
                 .retryWhen(again())
                 .publishOn(thread, 1)
-                .subscribe(leader -> saw(
+                .doOnNext(leader -> saw(
                         leader.map(Leader::instance).orElse(null),
-                        leader.map(Leader::fence).orElse(0L))));
+                        leader.map(Leader::fence).orElse(0L)))
+                .switchMap(leader -> Mono.justOrEmpty(leader)
+                        .filter(named -> named.instance().equals(instance))
+                        .delayElement(OWN_GRANT, thread))
+                .subscribe(this::sawOwnId));
         candidate.stand();
     }
 
@@ -148,6 +155,15 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
         State now = state;
         boolean isNews = leader != null && !leader.equals(instance) && fence >= now.term;
         show(isNews ? new State(fence, leader, null) : new State(now.term, null, now.own));
+    }
+
+    private void sawOwnId(Leader leader) {
+        if (leader.fence() > state.term && election.get().grant().isEmpty()) {
+            LOG.warn(
+                    "Another session leads the application under this instance's id '{}'. If that outlasts the session time, two instances have this id: give each its own reactor-raft.id, or none.",
+                    instance);
+            show(new State(leader.fence(), instance, null));
+        }
     }
 
     private Grant begin(Grant grant) {

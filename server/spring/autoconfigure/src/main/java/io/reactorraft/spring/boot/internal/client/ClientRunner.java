@@ -71,10 +71,12 @@ public final class ClientRunner implements Runner, SmartLifecycle, DisposableBea
         if (leader != null) {
             details.put("serversLeader", leader);
         }
-        if (status.available() && leader != null) {
+        String reason =
+                status.available() && leader != null ? client.obstacle().orElse(null) : reason(status, leader != null);
+        if (reason == null) {
             return new HealthReport(HealthReport.Status.UP, details);
         }
-        details.put("reason", reason(status, leader != null));
+        details.put("reason", reason);
         return new HealthReport(HealthReport.Status.OUT_OF_SERVICE, details);
     }
 
