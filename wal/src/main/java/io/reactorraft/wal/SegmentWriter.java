@@ -71,7 +71,7 @@ final class SegmentWriter implements AutoCloseable {
     private final ByteBuffer header = ByteBuffer.allocateDirect(HEADER).order(ByteOrder.LITTLE_ENDIAN);
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(2 * Disk.PAGE);
     private ByteBuffer pages = ByteBuffer.allocateDirect(0);
-    private int cycle;
+    private volatile int cycle;
 
     /** The segment's file, which Chronicle has open, and a mapping of it to be synced in part; null: it has no document yet. */
     private @Nullable FileChannel file;
@@ -142,6 +142,11 @@ final class SegmentWriter implements AutoCloseable {
         return needed > 0
                 ? "No space left on device: " + needed + " bytes are needed; make room on the disk"
                 : supply.full();
+    }
+
+    /** The files that were made for a refused append may fill the disk themselves. Smaller appends fit into them. */
+    boolean takesSmallerAppends() {
+        return missing == 0 && supply.ready() > cycle;
     }
 
     /** Has the next segment prepared in the background, in time. */
@@ -308,7 +313,8 @@ final class SegmentWriter implements AutoCloseable {
         }
         handles.lend(); // the next document opens files, and its sync takes the handles again
         unmap();
-        cycle++;
+        int next = cycle + 1; // only this thread writes it
+        cycle = next;
         end = 0;
         wasSynced = false;
     }

@@ -128,7 +128,8 @@ final class WalWriter implements AutoCloseable {
     /** Why entries are, or soon will be, refused; null: they are not. From any thread. */
     @Nullable
     String full() {
-        return writer.full();
+        String why = writer.full();
+        return why == null || writer.takesSmallerAppends() ? null : why;
     }
 
     /** The view shows it after the next {@link #commit}. The same holds for marks and entries. */

@@ -5,24 +5,29 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A disk that is full when a test wants it. */
 final class FickleDisk implements Disk {
     private final Semaphore refused = new Semaphore(0);
     private final Semaphore made = new Semaphore(0);
-    private volatile boolean full;
+    private final AtomicInteger filesLeft = new AtomicInteger(Integer.MAX_VALUE);
 
     void fill() {
-        full = true;
+        fillAfter(0);
+    }
+
+    void fillAfter(int files) {
+        filesLeft.set(files);
     }
 
     void makeRoom() {
-        full = false;
+        fillAfter(Integer.MAX_VALUE);
     }
 
     @Override
     public void prepare(Path file, int bytes) throws IOException {
-        if (full) {
+        if (filesLeft.getAndDecrement() <= 0) {
             refused.release();
             throw new IOException("No space left on device");
         }

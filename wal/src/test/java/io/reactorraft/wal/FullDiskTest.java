@@ -104,6 +104,17 @@ class FullDiskTest {
     }
 
     @Test
+    void theEmptySegmentsOfARefusedAppendDoNotKeepTheLogFull() {
+        Logs.append(store, Logs.entries(1, 1, ENTRY));
+        disk.fillAfter(2);
+
+        assertThatThrownBy(() -> Logs.append(store, Logs.entries(2, 600, ENTRY)))
+                .hasMessageContaining("No space left on device");
+
+        assertThat(store.isFull()).isFalse();
+    }
+
+    @Test
     void evenWhatIsNoEntryIsRefusedBeforeItCouldTearTheLog() throws Exception {
         fillUp();
 
