@@ -16,7 +16,7 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Bounds the requests of one client: so many are under way, so many wait in their order, and the others are refused. A small request
- * does not wait for the {@link UploadWindow}, so an upload delays neither reads nor ShedLock. Thread-safe.
+ * does not wait for the {@link UploadWindow}, so large values delay neither reads nor ShedLock. Thread-safe.
  */
 final class Admission {
     /** A server takes 4,096 requests on one connection, and the session needs its share. */

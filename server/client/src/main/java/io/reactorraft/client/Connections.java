@@ -3,7 +3,10 @@ package io.reactorraft.client;
 import io.reactorraft.RaftException;
 import io.reactorraft.rsocket.QuietLog;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +26,14 @@ final class Connections {
     /** A client with so many requests between two probes moves to the leader, which saves a hop. Idle clients stay spread. */
     static final int BUSY = 300;
 
+    /** For so long the client looks for its own cluster, before it takes another cluster at its addresses for a replacement. */
+    static final Duration OWN_CLUSTER_FIRST = Duration.ofSeconds(5);
+
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+
+    /** A load balancer may lead to the same server several times. */
+    private static final int REDIALS = 3;
+
     private static final String PROBED_KEY = "reactor-raft/probe";
 
     private final Scheduler loop;
@@ -43,6 +53,7 @@ final class Connections {
     private @Nullable Connection probed; // whose probe is under way
     private @Nullable String trouble; // why the last probe of the current connection failed
     private boolean available;
+    private long lastAvailableNanos;
     private boolean started;
     private volatile boolean isClosed;
     private long connects;
@@ -135,14 +146,23 @@ final class Connections {
         }
 
         @Override
-        public void found(Search.Found found) {
-            Connection connection = found.connection();
-            ClusterView told = found.first();
+        public boolean knowsCluster() {
+            return connects > 0;
+        }
+
+        @Override
+        public void greeted(ClusterView told) {
             if (shows(now ->
                     now.serverId().equals(told.serverId()) && now.history().equals(told.history()))) {
                 throw Failure.unreachable("it is the server that the client has already");
             }
-            connection.markEra(cluster.admit(told.history(), !available && servers.isGiven(connection.address())));
+        }
+
+        @Override
+        public void found(Search.Found found) {
+            Connection connection = found.connection();
+            connection.markEra(
+                    cluster.admit(found.first().history(), isClusterAway() && servers.isGiven(connection.address())));
             adopt(found);
         }
 
@@ -157,10 +177,21 @@ final class Connections {
             if (servers.haveAllFailed()) {
                 warnings.warn("unreachable", "The client has no connection, and keeps trying: " + servers.failures());
             }
-            if (connects == 0 ? servers.doAllRefuse() : servers.areReplaced()) {
+            if (connects == 0 ? servers.doAllRefuse() : (isClusterAway() && servers.areReplaced())) {
                 takeWaiting().tryEmitError(Failure.misconfigured(servers.failures()));
             }
         }
+    }
+
+    private void setAvailable(boolean now) {
+        if (available) {
+            lastAvailableNanos = loop.now(TimeUnit.NANOSECONDS);
+        }
+        available = now;
+    }
+
+    private boolean isClusterAway() {
+        return !available && loop.now(TimeUnit.NANOSECONDS) - lastAvailableNanos >= OWN_CLUSTER_FIRST.toNanos();
     }
 
     private Sinks.One<Connection> takeWaiting() {
@@ -175,7 +206,9 @@ final class Connections {
         search.stop();
         release();
         current = connection;
-        connects++;
+        if (connects++ == 0) {
+            lastAvailableNanos = loop.now(TimeUnit.NANOSECONDS);
+        }
         servers.connected();
         see(connection, found.first());
         found.views()
@@ -194,7 +227,7 @@ final class Connections {
         current = null;
         view = null;
         trouble = null;
-        available = false;
+        setAvailable(false);
         probes.update(null);
         if (former != null) {
             former.close();
@@ -250,11 +283,13 @@ final class Connections {
             return;
         }
         probed = null;
-        available = failure == null;
+        setAvailable(failure == null);
         trouble = failure == null ? null : connection.address() + ": " + failure.detail();
         show();
         if (failure != null && failure.blamesServer()) {
-            search.betterThan(connection, servers.inOrder(connection.address()), this::read);
+            List<ServerAddress> addresses = new ArrayList<>(servers.inOrder(connection.address()));
+            addresses.addAll(Collections.nCopies(REDIALS, connection.address()));
+            search.betterThan(connection, addresses, this::read);
         }
     }
 

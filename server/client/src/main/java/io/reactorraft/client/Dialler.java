@@ -84,6 +84,7 @@ final class Dialler implements Network {
                 .flatMap(tls -> tcp(target)
                         .flatMap(open -> secure(open.addHandlerLast(new WireErrors(true)), tls, address)
                                 .doFinally(end -> open.dispose())))
+                .timeout(silence, loop) // a port without TLS waits for the rest of a frame
                 .thenReturn(true)
                 .onErrorResume(error -> Mono.just(isAnswerInTls(error)))
                 .flatMap(speaksTls -> speaksTls

@@ -32,7 +32,11 @@ final class OwnCluster {
             own = told;
         } else if (told.isSameAs(known)) {
             compareGenerations(known, told);
-        } else if (mayBeRestored && told.succeeds(known) && !told.isSameAs(left)) {
+        } else if (told.succeeds(known) && !told.isSameAs(left)) {
+            if (!mayBeRestored) {
+                throw Failure.unreachable("the server belongs to the restored cluster " + told.describe()
+                        + ", which counts only at a given address, and once the former cluster stays away");
+            }
             left = known;
             goOnWith(told, "was restored from a backup");
         } else {

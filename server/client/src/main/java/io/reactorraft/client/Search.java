@@ -52,6 +52,12 @@ final class Search {
         /** Whether a search that began beside this connection, or beside none, should go on. */
         boolean wants(@Nullable Connection replaced);
 
+        /** Whether the client was ever connected. Then it can tell its cluster from others, and its choice of TLS was right. */
+        boolean knowsCluster();
+
+        /** Throws a {@link Failure} if the server is not worth a test. */
+        void greeted(ClusterView view);
+
         /** Takes the connection over, or throws a {@link Failure}. */
         void found(Found found);
 
@@ -94,8 +100,12 @@ final class Search {
             List<ServerAddress> addresses, @Nullable Connection replaced, Function<Connection, Mono<Void>> test) {
         return Flux.fromIterable(addresses).concatMap(address -> {
             lookUp(new LookUp(address, false), replaced, test);
-            loop.schedule(
-                    () -> lookUp(new LookUp(address, true), replaced, test), STAGGER.toMillis(), TimeUnit.MILLISECONDS);
+            if (listener.knowsCluster()) {
+                loop.schedule(
+                        () -> lookUp(new LookUp(address, true), replaced, test),
+                        STAGGER.toMillis(),
+                        TimeUnit.MILLISECONDS);
+            }
             return Mono.delay(STAGGER, loop);
         });
     }
@@ -139,8 +149,9 @@ final class Search {
                 .doOnNext(connection -> closing.update(connection::close))
                 .flatMap(Search::greet)
                 .onErrorResume(
-                        Failure.ofType(Failure.UNANSWERED),
+                        Failure.ofType(Failure.UNANSWERED).and(closed -> !listener.knowsCluster()),
                         closed -> network.requirePlainText(address, target).then(Mono.error(closed)))
+                .doOnNext(found -> listener.greeted(found.first))
                 .delayUntil(found -> test.apply(found.connection))
                 .timeout(GREETING_TIMEOUT, Mono.error(Search::silent), loop)
                 .publishOn(loop)

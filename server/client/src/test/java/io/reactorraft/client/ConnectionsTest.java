@@ -185,13 +185,14 @@ class ConnectionsTest {
 
     @Test
     void aMovedServerIsFoundWhileJavaHasItsFormerAddress() {
+        RaftClient client = connectedTo("s1:1");
+        cluster.balancers.putAll(Map.of("s2", "s1", "s3", "s1", "new", "s2"));
+        cluster.moves.put("s1", "new");
         cluster.server("s1").kill();
-        cluster.moves.put("s1", "s2");
-        CompletableFuture<Void> ready = cluster.client("s1:1").ready().toFuture();
 
         cluster.pass(SECOND);
 
-        assertThat(ready).isCompleted();
+        assertThat(client.status().available()).isTrue();
     }
 
     @Test

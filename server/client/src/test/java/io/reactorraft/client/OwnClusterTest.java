@@ -35,7 +35,7 @@ class OwnClusterTest {
         cluster.servers().forEach(ScriptedCluster.Server::breakConnections);
         cluster.server(server).moreFields = fields;
         cluster.server(server).isDown = false;
-        cluster.pass(Duration.ofSeconds(3));
+        cluster.pass(Connections.OWN_CLUSTER_FIRST.plusSeconds(2));
     }
 
     @ParameterizedTest
@@ -97,5 +97,19 @@ class OwnClusterTest {
                 .isTrue();
         assertThat(own.isSameAs(new History("default", null, 0, Set.of("n3"), null)))
                 .isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {RESTORED, "'history':'b2',"})
+    void anotherClusterThatAnswersForAMomentChangesNothing(String fields) {
+        cluster.pass(Duration.ofMinutes(1));
+        cluster.servers().forEach(each -> each.moreFields = fields);
+        cluster.server("s1").breakConnections();
+        cluster.pass(Duration.ofSeconds(3));
+
+        leaveOnly("s2", "'history':'a1',");
+
+        assertThat(client.status().available()).isTrue();
+        assertThat(watch).isNotDone();
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.coordination;
 
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -20,11 +21,17 @@ final class CallbackThreads implements Executor {
 
     static final long PATIENCE_MILLIS = 5;
 
+    /** A subscriber that was slow stays slow, so further tasks do not wait for it again. */
+    private static final Duration MEMORY = Duration.ofSeconds(1);
+
     private final Executor threads;
     private final Scheduler timer;
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicBoolean isWatched = new AtomicBoolean();
+
+    private volatile int wanted = 1; // threads that begin without a wait, until that time
+    private volatile long wantedUntilNanos;
 
     private record Task(Runnable work, long cameNanos) {}
 
@@ -43,7 +50,8 @@ final class CallbackThreads implements Executor {
         if (tasks.isEmpty()) {
             return;
         }
-        if (running.compareAndSet(0, 1)) {
+        int most = timer.now(TimeUnit.NANOSECONDS) - wantedUntilNanos < 0 ? wanted : 1;
+        if (running.getAndUpdate(now -> now < most ? now + 1 : now) < most) {
             threads.execute(this::drain);
         } else {
             watch();
@@ -63,7 +71,8 @@ final class CallbackThreads implements Executor {
         isWatched.set(false);
         watch();
         if (isLate && running.get() < MAX_THREADS) {
-            running.incrementAndGet();
+            wanted = running.incrementAndGet();
+            wantedUntilNanos = timer.now(TimeUnit.NANOSECONDS) + MEMORY.toNanos();
             threads.execute(this::drain);
         }
     }

@@ -37,4 +37,16 @@ class CallbackThreadsTest {
         time.advanceTimeBy(Duration.ofMinutes(1));
         assertThat(threads).hasSize(CallbackThreads.MAX_THREADS);
     }
+
+    @Test
+    void onlyTheFirstTaskWaitsForASlowSubscriber() {
+        callbacks.execute(done::incrementAndGet);
+        callbacks.execute(done::incrementAndGet);
+        time.advanceTimeBy(Duration.ofMillis(CallbackThreads.PATIENCE_MILLIS));
+        threads.get(1).run();
+
+        callbacks.execute(done::incrementAndGet);
+
+        assertThat(threads).hasSize(3);
+    }
 }
