@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot.internal.shedlock;
 
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spring.boot.internal.shedlock.ShedLockHolds.Hold;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +58,8 @@ public final class MapLockProvider implements ExtensibleLockProvider {
     private synchronized ShedLocks start(Coordination raft) {
         ShedLocks made = started;
         if (made == null) {
-            made = new ShedLocks(raft.map(ShedLockEntry.MAP, ShedLockEntry.CODEC), saved, closing);
+            made = new ShedLocks(
+                    raft.map(ShedLockEntry.MAP, ShedLockEntry.CODEC), saved, RaftSchedulers.blocking(), closing);
             made.start();
             started = made;
         }

@@ -1,11 +1,11 @@
 package io.reactorraft.spring.boot.internal.shedlock;
 
-import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Repeats each unlock until the group has committed it, or the lock has expired. No caller can cancel that. An unlock that takes long is
@@ -18,12 +18,14 @@ final class PendingUnlocks {
     private final Map<ShedLockUnlock, Mono<Boolean>> pending = new ConcurrentHashMap<>();
     private final ShedLockTable table;
     private final SavedUnlocks saved;
+    private final Scheduler files;
     private final Mono<Void> ended;
 
     /** @param ended completes when the node takes no more requests */
-    PendingUnlocks(ShedLockTable table, SavedUnlocks saved, Mono<Void> ended) {
+    PendingUnlocks(ShedLockTable table, SavedUnlocks saved, Scheduler files, Mono<Void> ended) {
         this.table = table;
         this.saved = saved;
+        this.files = files;
         this.ended = ended;
     }
 
@@ -74,10 +76,8 @@ final class PendingUnlocks {
     }
 
     /** The files are an aid: a scheduler that refuses the work does not end the unlock. */
-    private static Mono<Void> blocking(Runnable work) {
-        return Mono.<Void>fromRunnable(work)
-                .subscribeOn(RaftSchedulers.blocking())
-                .onErrorComplete();
+    private Mono<Void> blocking(Runnable work) {
+        return Mono.<Void>fromRunnable(work).subscribeOn(files).onErrorComplete();
     }
 
     /** What {@code lockAtLeastFor} has left in the map. If the entry lasts long, or this fails, a sweep removes it. */

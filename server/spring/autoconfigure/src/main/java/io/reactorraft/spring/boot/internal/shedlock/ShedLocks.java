@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
 import reactor.util.retry.Retry;
 import reactor.util.retry.RetryBackoffSpec;
 
@@ -47,9 +48,9 @@ final class ShedLocks {
     private final BooleanSupplier closing;
 
     /** @param closing whether the shutdown has begun */
-    ShedLocks(SharedMap<ShedLockEntry> map, SavedUnlocks saved, BooleanSupplier closing) {
+    ShedLocks(SharedMap<ShedLockEntry> map, SavedUnlocks saved, Scheduler files, BooleanSupplier closing) {
         this.table = new ShedLockTable(map, holds);
-        this.unlocks = new PendingUnlocks(table, saved, ended.asMono());
+        this.unlocks = new PendingUnlocks(table, saved, files, ended.asMono());
         this.closing = closing;
     }
 

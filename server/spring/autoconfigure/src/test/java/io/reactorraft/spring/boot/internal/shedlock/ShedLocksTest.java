@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
@@ -76,7 +77,7 @@ class ShedLocksTest {
     }
 
     private ShedLocks instance() {
-        ShedLocks made = new ShedLocks(map, new SavedUnlocks(dataDir), () -> closing);
+        ShedLocks made = new ShedLocks(map, new SavedUnlocks(dataDir), Schedulers.immediate(), () -> closing);
         made.start();
         return made;
     }
