@@ -44,7 +44,7 @@ final class Dialler implements Network {
 
     private final EventLoop eventLoop = THREADS.onServer(false).next();
     private final Scheduler loop = Schedulers.fromExecutorService(eventLoop);
-    private final Scheduler callbacks = RemoteCoordination.callbacks();
+    private final Scheduler callbacks = RemoteCoordination.callbacks(loop);
     private final HostNames names = HostNames.ofThisMachine();
     private final Secrets secrets;
     private final Duration silence;

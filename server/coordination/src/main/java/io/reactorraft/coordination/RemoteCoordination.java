@@ -1,7 +1,6 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.coordination.backend.Backend;
-import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -31,8 +30,8 @@ public final class RemoteCoordination {
     }
 
     /** Threads for the subscribers of one client. A task may block, and idle threads end by themselves. */
-    public static Scheduler callbacks() {
-        return Schedulers.fromExecutor(new CallbackThreads(
-                CancelThreads.pool("raft-callback", CallbackThreads.MAX_THREADS), RaftSchedulers.timers()));
+    public static Scheduler callbacks(Scheduler timer) {
+        return Schedulers.fromExecutor(
+                new CallbackThreads(CancelThreads.pool("raft-callback", CallbackThreads.MAX_THREADS), timer));
     }
 }
