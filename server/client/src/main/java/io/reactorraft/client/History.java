@@ -39,7 +39,7 @@ record History(
         if (other == null || !name.equals(other.name)) {
             return false;
         }
-        return id != null && other.id != null
+        return (id != null && other.id != null)
                 ? id.equals(other.id)
                 : memberIds.isEmpty() || other.memberIds.isEmpty() || !Collections.disjoint(memberIds, other.memberIds);
     }
