@@ -36,6 +36,13 @@ public interface SelfManagedGroup {
     }
 
     /**
+     * Says whether the application passes its readiness probe. A list that names an instance only after {@link DiscoveryStatus#readyToServe}
+     * may hide instances that are not ready, so that instance bootstraps no group. It does bootstrap if the list comes more than twice the
+     * settle time after the application was ready, too. The Spring Boot starter calls this method. Never blocks.
+     */
+    default void applicationReady(boolean isReady) {}
+
+    /**
      * For how long no other group than the present one has run, including the time in which all listed instances waited for the
      * bootstrap. Empty if this instance did not wait with them. Never blocks.
      */

@@ -21,13 +21,14 @@ final class Listing {
     /** Several times the members that a group can have. */
     static final int MAX_ADDRESSES = 1_024;
 
-    /** From readiness to a list that shows it: one for the age of the list, and one for the application's start and the probe. */
+    /** From readiness to a list that shows it: one for the age of the list, and one for the probe. */
     static final int SETTLE_TIMES_AFTER_READINESS = 2;
 
     private final Instance instance;
     private final InstanceSettings settings;
     private long startedNanos;
     private @Nullable Long readyNanos;
+    private @Nullable Long applicationReadyNanos;
     private boolean followsReadiness;
     private volatile long firstListedNanos;
     private volatile List<String> latest = List.of();
@@ -102,12 +103,17 @@ final class Listing {
         boolean isNamed = namesThisInstance(list);
         if (isNamed && !wasListed) {
             firstListedNanos = instance.nanoTime();
-            long soon = SETTLE_TIMES_AFTER_READINESS * settings.settle().toNanos();
-            followsReadiness = readyNanos != null && firstListedNanos - readyNanos <= soon;
+            followsReadiness = readyNanos != null && !(isLongAgo(readyNanos) && isLongAgo(applicationReadyNanos));
             wasListed = true;
         }
         wasOverdue |= isDue && !wasListed;
         isMissing = isDue && !isNamed;
+    }
+
+    private boolean isLongAgo(@Nullable Long nanos) {
+        return nanos != null
+                && instance.nanoTime() - nanos
+                        > SETTLE_TIMES_AFTER_READINESS * settings.settle().toNanos();
     }
 
     boolean namesThisInstance(List<String> list) {
@@ -144,7 +150,11 @@ final class Listing {
         readyNanos = instance.nanoTime();
     }
 
-    /** Whether the list named this instance just when it became ready. Such a list hides those that start or stop. */
+    void applicationReady(boolean isReady) {
+        applicationReadyNanos = isReady ? Objects.requireNonNullElse(applicationReadyNanos, instance.nanoTime()) : null;
+    }
+
+    /** Whether the list may have named this instance because it became ready. Such a list hides those that start or stop. */
     boolean followsReadiness() {
         return followsReadiness;
     }

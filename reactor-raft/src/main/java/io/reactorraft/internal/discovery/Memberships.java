@@ -266,6 +266,11 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     }
 
     @Override
+    public void applicationReady(boolean isReady) {
+        instance.control().post(() -> records.listing().applicationReady(isReady));
+    }
+
+    @Override
     public Optional<Duration> onlyGroupFor() {
         return records.gap().sinceItBegan(instance.nanoTime());
     }

@@ -156,7 +156,7 @@ final class Search {
                     + " s before it agrees to a bootstrap. No action is needed for that.";
         }
         if (self.getRank().getBarred() && records.listing().followsReadiness()) {
-            return "The list named it only when it became ready, so it bootstraps no group. On Kubernetes, the service needs"
+            return "The list named it only after it became ready, so it bootstraps no group. On Kubernetes, the service needs"
                     + " publishNotReadyAddresses: true. Once it has that, restart one instance.";
         }
         return allAgree && rule.isLate(instance.nanoTime())

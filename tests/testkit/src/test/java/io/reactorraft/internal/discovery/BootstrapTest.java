@@ -174,6 +174,25 @@ class BootstrapTest {
         assertThat(pod.alarm(Alarm.Kind.NOT_FOUNDED)).contains("publishNotReadyAddresses");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void thatAreListedOnlyAfterASlowStartOfTheApplicationNeverBootstrap(boolean tellsOfItsReadiness) {
+        Pod pod = pods.add(1);
+        pods.listed.clear();
+        pods.start(pod);
+        pods.pass(Deployment.SETTLE.multipliedBy(2L * Readiness.PATIENCE_IN_SETTLE_TIMES));
+
+        if (tellsOfItsReadiness) {
+            pod.group().applicationReady(true);
+        }
+        pods.pass(Deployment.SETTLE);
+        pods.listed.add(pod.address);
+        pods.pass(Deployment.SETTLE.multipliedBy(3));
+
+        assertThat(pod.leads()).isFalse();
+        assertThat(pod.alarm(Alarm.Kind.NOT_FOUNDED)).contains("publishNotReadyAddresses");
+    }
+
     /** Before the instance is ready, and long after. */
     @ParameterizedTest
     @ValueSource(ints = {2, Readiness.PATIENCE_IN_SETTLE_TIMES + Listing.SETTLE_TIMES_AFTER_READINESS + 1})
@@ -181,6 +200,7 @@ class BootstrapTest {
         Pod pod = pods.add(1);
         pods.listed.clear();
         pods.start(pod);
+        pod.group().applicationReady(true);
         pods.pass(Deployment.SETTLE.multipliedBy(settleTimes));
 
         pods.listed.add(pod.address);

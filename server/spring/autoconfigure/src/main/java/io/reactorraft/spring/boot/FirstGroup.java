@@ -65,9 +65,12 @@ final class FirstGroup {
         }
     }
 
-    /** From now on the application has callers who want an answer soon. */
-    void applicationIsReady() {
-        isApplicationReady = true;
+    /** Once the application was ready, it has callers who want an answer soon. */
+    void applicationReady(boolean isReady) {
+        if (isReady) {
+            isApplicationReady = true;
+        }
+        node.selfManaged().ifPresent(group -> group.applicationReady(isReady));
     }
 
     /** Whether a request that begins now belongs to the start of the application, and has to wait for the group. */

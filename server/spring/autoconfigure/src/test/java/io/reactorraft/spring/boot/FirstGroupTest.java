@@ -92,4 +92,16 @@ class FirstGroupTest {
                 .expectComplete()
                 .verify(Soon.LIMIT);
     }
+
+    @Test
+    void theGroupHearsOfTheApplicationsReadiness() {
+        SelfManagedGroup group = groupThatLists("other");
+
+        first.applicationReady(true);
+        first.applicationReady(false);
+
+        Mockito.verify(group).applicationReady(true);
+        Mockito.verify(group).applicationReady(false);
+        assertThat(first.holdsRequestsBack()).isFalse();
+    }
 }
