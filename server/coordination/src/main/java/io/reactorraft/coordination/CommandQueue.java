@@ -23,12 +23,15 @@ final class CommandQueue {
     /** Commands in one entry. */
     static final int MAX_BATCH = 128;
 
+    /** After a refusal, so many commands take an entry each. The cause may have been one command, or may have passed by then. */
+    static final int SINGLES_AFTER_REFUSAL = 1_024;
+
     private final Backend backend;
     private final Scheduler owner;
     private final Deque<Message> waiting = new ArrayDeque<>();
     private int inFlight;
     private boolean isSendingDue;
-    private boolean wasBatchRefused;
+    private int singlesLeft;
 
     private record Message(Command command, Consumer<Result> answered, Consumer<Throwable> failed) {}
 
@@ -53,11 +56,11 @@ final class CommandQueue {
     /** Forgets what was not proposed yet, and tells nobody. */
     void clear() {
         waiting.clear();
-        wasBatchRefused = false;
+        singlesLeft = 0;
     }
 
     private boolean sharesEntries() {
-        return !wasBatchRefused && backend.takesBatches();
+        return singlesLeft == 0 && backend.takesBatches();
     }
 
     private void sendNext() {
@@ -68,6 +71,7 @@ final class CommandQueue {
                 next.add(waiting.remove());
             }
             if (next.size() == 1) {
+                singlesLeft = Math.max(0, singlesLeft - 1);
                 propose(next.get(0).command, 1, next.get(0).answered, next.get(0).failed);
             } else {
                 propose(
@@ -115,7 +119,7 @@ final class CommandQueue {
     }
 
     private void sendSingly(List<Message> batch) {
-        wasBatchRefused = true;
+        singlesLeft = SINGLES_AFTER_REFUSAL;
         for (int i = batch.size() - 1; i >= 0; i--) {
             waiting.addFirst(batch.get(i));
         }

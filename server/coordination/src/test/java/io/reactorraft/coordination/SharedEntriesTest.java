@@ -35,7 +35,7 @@ class SharedEntriesTest {
     }
 
     @Test
-    void aGroupThatRefusesTheBatchGetsEachRequestByItself() {
+    void aGroupThatRefusesTheBatchGetsEachRequestByItselfForAWhile() {
         LocalCoordination process = group.runningProcess();
         int before = group.entries();
         group.failWith(new RaftException.Rejected("the command is too large"));
@@ -47,6 +47,15 @@ class SharedEntriesTest {
 
         assertThat(granted).containsExactly("lock 0", "lock 1", "lock 2");
         assertThat(group.entries() - before).isEqualTo(3);
+
+        for (int i = 3; i < CommandQueue.SINGLES_AFTER_REFUSAL + 10; i++) {
+            if (i == CommandQueue.SINGLES_AFTER_REFUSAL) {
+                group.pass(SOON);
+            }
+            process.lock("lock " + i).hold(Mono.never()).subscribe();
+        }
+        group.pass(SOON);
+        assertThat(group.entries() - before).isEqualTo(CommandQueue.SINGLES_AFTER_REFUSAL + 1);
     }
 
     @Test
