@@ -38,6 +38,7 @@ final class Calls {
     private final Admission admission;
     private final Scheduler loop;
     private final Scheduler callbacks;
+    private final Scheduler urgentCallbacks;
     private final Duration timeout;
     private final Semaphore streams = new Semaphore(MAX_STREAMS);
     private final QuietLog warnings = new QuietLog(LOG, System::nanoTime);
@@ -47,6 +48,7 @@ final class Calls {
         this.admission = admission;
         this.loop = network.loop();
         this.callbacks = network.callbacks();
+        this.urgentCallbacks = network.urgentCallbacks();
         this.timeout = timeout;
     }
 
@@ -61,25 +63,36 @@ final class Calls {
             Call call = new Call(effect);
             AtomicBoolean admitted = new AtomicBoolean();
             Mono<T> tries = tries(call, attempt).doFirst(() -> admitted.set(true));
-            return limited(call, admission.admit(bytes, tries), admitted::get).publishOn(callbacks);
+            return limited(call, admission.admit(bytes, tries), admitted::get)
+                    .publishOn(callbacks)
+                    .timeout(timeout.multipliedBy(2), Mono.defer(() -> untold(call)), loop)
+                    .as(Calls::eager);
         });
+    }
+
+    /** The subscribers that block all threads may wait for this very answer. */
+    private <T> Mono<T> untold(Call call) {
+        Failure why = Failure.busy("no thread for this client's subscribers came free within " + timeout.toMillis()
+                + " ms: block in fewer subscribers at a time");
+        return Mono.<T>error(call.conclude(why)).publishOn(urgentCallbacks);
     }
 
     /** A request of the session, which must not wait behind the application's load. The coordination bounds these requests itself. */
     <T> Mono<T> atOnce(Call.Effect effect, BiFunction<Connection, Call, Mono<T>> attempt) {
         return Mono.defer(() -> {
             Call call = new Call(effect);
-            return limited(call, tries(call, attempt), () -> true);
+            return eager(limited(call, tries(call, attempt), () -> true));
         });
     }
 
     private <T> Mono<T> limited(Call call, Mono<T> tries, BooleanSupplier admitted) {
         return tries.timeout(timeout, Mono.error(() -> late(call, admitted.getAsBoolean())), loop)
-                .onErrorMap(call::conclude)
-                // RSocket sends a request only on demand, and the time runs already. So this asks for the answer at
-                // once.
-                .flatMapMany(Mono::just)
-                .singleOrEmpty();
+                .onErrorMap(call::conclude);
+    }
+
+    /** RSocket sends a request only on demand, and the time runs already. So this asks for the answer at once. */
+    private static <T> Mono<T> eager(Mono<T> request) {
+        return request.flatMapMany(Mono::just).singleOrEmpty();
     }
 
     private Throwable late(Call call, boolean admitted) {

@@ -45,6 +45,7 @@ final class Dialler implements Network {
     private final EventLoop eventLoop = THREADS.onServer(false).next();
     private final Scheduler loop = Schedulers.fromExecutorService(eventLoop);
     private final Scheduler callbacks = RemoteCoordination.callbacks(loop);
+    private final Scheduler urgentCallbacks = RemoteCoordination.callbacks(loop);
     private final HostNames names = HostNames.ofThisMachine();
     private final Secrets secrets;
     private final Duration silence;
@@ -74,6 +75,11 @@ final class Dialler implements Network {
     @Override
     public Scheduler callbacks() {
         return callbacks;
+    }
+
+    @Override
+    public Scheduler urgentCallbacks() {
+        return urgentCallbacks;
     }
 
     /** Begins a handshake, and shows nothing of this client. */

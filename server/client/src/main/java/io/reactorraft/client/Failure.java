@@ -107,6 +107,10 @@ final class Failure extends RuntimeException {
         return error -> error instanceof Failure failure && failure.type.equals(type);
     }
 
+    Failure withUnknownOutcome() {
+        return new Failure(type, detail(), true, problem);
+    }
+
     /** Whether the request may have taken effect. */
     boolean isUnknown() {
         return unknown;

@@ -14,6 +14,9 @@ interface Network {
     /** Where the application is told. A task may block. */
     Scheduler callbacks();
 
+    /** The same for the few signals that must get through while subscribers block all threads of {@link #callbacks}. */
+    Scheduler urgentCallbacks();
+
     /** The addresses that the name of a host stands for. */
     Flux<InetSocketAddress> resolve(ServerAddress address);
 

@@ -105,16 +105,32 @@ final class RemoteBackend implements Backend {
     }
 
     private Mono<Result> send(Command command) {
+        return calls.atOnce(
+                effectOf(command),
+                (connection, call) -> upgraded(connection)
+                        .then(call.sending(
+                                command.hasBatch() && !takesBatches()
+                                        ? sendSingly(connection, command)
+                                        : sendOnce(connection, command))));
+    }
+
+    /** In an upgrade, a later try of a batch may go to a server of release 0.4. If one command fails, the others may have been applied. */
+    private Mono<Result> sendSingly(Connection connection, Command batch) {
+        return Flux.fromIterable(batch.getBatch().getCommandsList())
+                .flatMapSequential(command -> sendOnce(connection, command))
+                .collectList()
+                .map(results -> Result.newBuilder().addAllResults(results).build())
+                .onErrorMap(Failure.class, Failure::withUnknownOutcome)
+                .contextWrite(Connection.QUIET);
+    }
+
+    private Mono<Result> sendOnce(Connection connection, Command command) {
         byte[] proposal = Proposal.newBuilder()
                 .setCommand(namespace.qualify(command))
                 .setSecret(secret)
                 .build()
                 .toByteArray();
-        return calls.atOnce(
-                effectOf(command),
-                (connection, call) -> upgraded(connection)
-                        .then(call.sending(connection.request("coordination.propose", proposal)))
-                        .map(bytes -> parse(Result.parser(), bytes)));
+        return connection.request("coordination.propose", proposal).map(bytes -> parse(Result.parser(), bytes));
     }
 
     /** Commands of an operator have no number. A retry could undo a later command, or answer that there was nothing to do. */

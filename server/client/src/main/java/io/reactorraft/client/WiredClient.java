@@ -85,7 +85,7 @@ final class WiredClient implements RaftClient {
                 .current()
                 .onErrorMap(Failure.class, Failure::toError)
                 .then()
-                .publishOn(network.callbacks());
+                .publishOn(network.urgentCallbacks());
     }
 
     @Override
@@ -96,7 +96,7 @@ final class WiredClient implements RaftClient {
     @Override
     public Mono<Void> close() {
         network.loop().schedule(this::warnUnlessClosing, UNSUBSCRIBED.toMillis(), TimeUnit.MILLISECONDS);
-        return closing.publishOn(network.callbacks());
+        return closing.publishOn(network.urgentCallbacks());
     }
 
     private void warnUnlessClosing() {

@@ -2,20 +2,25 @@ package io.reactorraft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Batch;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Release;
+import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
 
 /** Requests for locks share an entry. */
 class BatchesTest {
 
-    @Test
-    void onlyWithAServerThatSaysSo() {
-        ScriptedCluster cluster = new ScriptedCluster();
+    private final ScriptedCluster cluster = new ScriptedCluster();
+
+    /** Its first server takes batches, and the others do not. */
+    private RemoteBackend backend() {
         cluster.server("s1").moreFields += "'batches':true,";
         Duration second = Duration.ofSeconds(1);
         Namespace namespace = new Namespace("orders");
@@ -26,12 +31,36 @@ class BatchesTest {
         RemoteBackend backend = new RemoteBackend("shop", namespace, connections, calls, maps);
 
         backend.ready().subscribe();
-        assertThat(backend.takesBatches()).isTrue();
+        return backend;
+    }
 
+    private void moveToAnotherServer() {
         cluster.server("s1").kill();
-        cluster.pass(second);
-        assertThat(connections.status().available()).isTrue();
+        cluster.pass(Duration.ofMillis(500));
+    }
+
+    @Test
+    void aBatchThatIsUnderWayGoesSinglyToAServerThatTakesNone() {
+        cluster.on("coordination.propose", List.of(Flux.never(), Flux.just("")));
+        RemoteBackend backend = backend();
+        assertThat(backend.takesBatches()).isTrue();
+        CompletableFuture<Result> answer = backend.propose(batch("stock")).toFuture();
+
+        moveToAnotherServer();
+
         assertThat(backend.takesBatches()).isFalse();
+        assertThat(answer).isCompletedWithValueMatching(all -> all.getResultsCount() == 2);
+        assertThat(cluster.sent("coordination.propose")).hasSize(3);
+    }
+
+    @Test
+    void aBatchOfWhichAPartWasAppliedIsNotCalledRejected() {
+        cluster.on("coordination.propose", List.of(Flux.just(""), ScriptedCluster.refuse("invalid")));
+        RemoteBackend backend = backend();
+        moveToAnotherServer();
+
+        assertThat(ScriptedCluster.failure(backend.propose(batch("stock")).toFuture()))
+                .isInstanceOf(RaftException.OutcomeUnknown.class);
     }
 
     @Test

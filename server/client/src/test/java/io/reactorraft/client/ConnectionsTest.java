@@ -202,10 +202,12 @@ class ConnectionsTest {
 
         StepVerifier.create(new HostNames(host -> Mono.just(List.of("127.0.0.1")), dns).moved(address))
                 .expectNext(new InetSocketAddress("127.0.0.2", 1))
-                .verifyComplete();
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
         StepVerifier.create(new HostNames(host -> Mono.error(new UnknownHostException()), dns).moved(address))
                 .expectNextCount(2)
-                .verifyComplete();
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
     }
 
     @Test

@@ -42,6 +42,8 @@ final class ScriptedCluster implements Network {
     private String leader = "s1";
     private long writers;
 
+    Scheduler callbacks = Schedulers.immediate();
+
     /** Where a load balancer leads new connections. */
     final Map<String, String> balancers = new HashMap<>();
 
@@ -140,7 +142,9 @@ final class ScriptedCluster implements Network {
                             .getContent())
                     .iterator()
                     .next();
-            Document data = Document.parse(payload.getDataUtf8().getBytes(StandardCharsets.UTF_8));
+            Document data = route.startsWith("coordination.")
+                    ? new Document()
+                    : Document.parse(payload.getDataUtf8().getBytes(StandardCharsets.UTF_8));
             return server.answer(new Sent(server.id, route, data))
                     .map(json -> DefaultPayload.create(json.replace('\'', '"')))
                     .takeUntilOther(closed.asMono());
@@ -241,6 +245,11 @@ final class ScriptedCluster implements Network {
 
     @Override
     public Scheduler callbacks() {
+        return callbacks;
+    }
+
+    @Override
+    public Scheduler urgentCallbacks() {
         return Schedulers.immediate();
     }
 

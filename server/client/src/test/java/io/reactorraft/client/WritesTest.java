@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
 /** A write keeps its mark through all its tries, and its error says whether it may have been applied. */
@@ -234,5 +235,24 @@ class WritesTest {
         call.sending(Mono.error(lost)).onErrorComplete().subscribe();
 
         assertThat(call.survives(lost)).isFalse();
+    }
+
+    @Test
+    void anAnswerThatGetsNoThreadFailsInTimeAndTheClientCloses() {
+        cluster.callbacks = Schedulers.fromExecutor(neverRuns -> {});
+        cluster.on("kv.put", List.of(DONE));
+        cluster.on("kv.get", List.of(ScriptedCluster.refuse("not-found")));
+        RaftClient blocked = cluster.client("s1:1");
+        CompletableFuture<?> put =
+                blocked.keys(Codec.utf8()).put("key", "value").toFuture();
+        CompletableFuture<?> get = blocked.keys(Codec.utf8()).get("key").toFuture();
+
+        cluster.pass(TIMEOUT.multipliedBy(2));
+
+        assertThat(ScriptedCluster.failure(put)).isInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(ScriptedCluster.failure(get))
+                .isInstanceOf(RaftException.Overloaded.class)
+                .hasMessageContaining("no thread");
+        assertThat(blocked.close().toFuture()).isCompleted();
     }
 }
