@@ -26,6 +26,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param learner Whether this node joins without a vote.
  * @param tags Facts about this node that every member may read, for instance its URL.
  * @param startTimeout How long the start of the application waits for the log, the port and, where it needs one, the first group.
+ *     It does not end the search of a discovery.
  * @param exitOnFailure Whether the application exits with code 1 when its node fails, for instance because the disk does. A failed
  *     node cannot start again in the same process, and nothing else would restart it.
  * @param exitOnRemoval Whether the application exits with code 0 when its node is removed from the group.
