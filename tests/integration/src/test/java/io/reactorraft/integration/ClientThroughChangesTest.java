@@ -4,11 +4,13 @@ import static io.reactorraft.integration.ServerCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
+import io.reactorraft.RaftException;
 import io.reactorraft.client.KeyValue;
 import io.reactorraft.client.Keys;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.client.RevisionUnavailableException;
 import io.reactorraft.coordination.FencedLock;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.server.certs.CertificateAuthority;
 import io.reactorraft.server.certs.CertificateAuthority.Issued;
 import io.reactorraft.testkit.FreePorts;
@@ -22,8 +24,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
-/** A client whose application blocks all of Reactor's shared schedulers, against real servers. */
+/** A client against real servers, while the cluster changes or the application blocks threads. */
 @Tag("campaign")
 class ClientThroughChangesTest {
     private static final Duration VALID = Duration.ofDays(100);
@@ -117,6 +121,83 @@ class ClientThroughChangesTest {
                 client.coordination().lock("stock").blocking().unlock();
                 client.close().block(SOON);
             }
+        }
+    }
+
+    @Test
+    @FullCampaign
+    void aClientGoesOnWithTheSurvivorOfALostMajority() throws Exception {
+        try (ServersForClients servers = new ServersForClients(directory, 2)) {
+            MemberProcesses members = servers.members();
+            servers.startAll(ServerProcess.server());
+            RaftClient client = servers.client(members.ids()).build();
+            Keys<String> keys = client.keys(Codec.utf8());
+            CompletableFuture<Void> watch = keys.watch("", 1).then().toFuture();
+            keys.put("tea", "saved").block(SOON);
+            members.awaitLeading("n2");
+            members.process("n2").signal("KILL");
+            members.await("no leader", () -> !client.status().available());
+            long last = members.get("n1", "/v1/status").required("lastIndex").asLong();
+            members.stop("n1");
+
+            members.start(
+                    "n1",
+                    ServerProcess.server(),
+                    List.of("--rsocket-listen=" + servers.address("n1"), "--force-new-cluster=n1@" + last));
+
+            assertThat(watch)
+                    .failsWithin(SOON)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(RevisionUnavailableException.class);
+            assertThat(keys.get("tea").map(KeyValue::value).block(SOON)).isEqualTo("saved");
+            assertThat(client.coordination()
+                            .lock("stock")
+                            .hold(Mono.just("held"))
+                            .block(SOON))
+                    .isEqualTo("held");
+            client.close().block(SOON);
+        }
+    }
+
+    @Test
+    @FullCampaign
+    void subscribersThatBlockAllThreadsWithTheirOwnRequestsAreLetGo() {
+        try (ServersForClients servers = new ServersForClients(directory, 1)) {
+            servers.startAll(ServerProcess.server());
+            RaftClient client = servers.client(servers.members().ids()).build();
+            Keys<String> keys = client.keys(Codec.utf8());
+            keys.put("tea", "saved").block(SOON);
+            Mono<String> nested = keys.get("tea")
+                    .mapNotNull(found -> keys.get("tea").map(KeyValue::value).block())
+                    .onErrorReturn(RaftException.Overloaded.class, "refused");
+
+            assertThat(Flux.range(0, 3_000)
+                            .flatMap(each -> nested, 3_000)
+                            .collectList()
+                            .block(SOON))
+                    .hasSize(3_000)
+                    .contains("refused");
+            assertThat(nested.block(SOON)).isEqualTo("saved");
+            client.close().block(SOON);
+        }
+    }
+
+    @Test
+    @FullCampaign
+    void aFullStoreIsAnObstacleUntilKeysAreDeleted() {
+        try (ServersForClients servers = new ServersForClients(directory, 1)) {
+            MemberProcesses members = servers.members();
+            servers.startAll(ServerProcess.server());
+            RaftClient client = servers.client(members.ids()).build();
+            Keys<byte[]> keys = client.keys(Codec.bytes());
+            keys.put("large", new byte[1 << 20]).block(SOON);
+
+            members.json("n1", "PUT", "/v1/settings", "{\"quota\":\"1MiB\"}", "Content-Type", "application/json");
+            members.await("the obstacle", () -> client.obstacle().orElse("").contains("is full"));
+
+            keys.delete("large").block(SOON);
+            members.await("the end of the obstacle", () -> client.obstacle().isEmpty());
+            client.close().block(SOON);
         }
     }
 

@@ -15,9 +15,9 @@ import io.reactorraft.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Future;
@@ -40,7 +40,7 @@ class SmallTemporaryDiskTest {
 
     private final Set<String> list = new CopyOnWriteArraySet<>();
     private final List<Tmpfs> disks = new CopyOnWriteArrayList<>();
-    private final List<RaftNode<String, Integer>> nodes = new ArrayList<>();
+    private final List<RaftNode<String, Integer>> nodes = new CopyOnWriteArrayList<>();
     private final AtomicLong peakBytes = new AtomicLong();
     private final AtomicLong snapshots = new AtomicLong();
     private final List<Transport> transports = new CopyOnWriteArrayList<>();
@@ -196,6 +196,23 @@ class SmallTemporaryDiskTest {
         write(64, 64 << 10, 8);
 
         assertThat(snapshots).hasValueLessThanOrEqualTo(4);
+    }
+
+    @FullCampaign
+    @Test
+    void aLargerStateTakesTenTimesItsSizeMore() throws Exception {
+        int state = 16;
+        RaftNode<String, Integer> first = start(mount(32 + 10 * state), RaftConfig.defaults());
+        Flux.range(0, state)
+                .concatMap(row -> first.propose(row + "=" + "x".repeat(1 << 20)))
+                .blockLast(SOON);
+        Future<?> load = CompletableFuture.runAsync(() -> write(512, 8 << 10, 64));
+
+        start(mount(32 + 10 * state), RaftConfig.defaults());
+        start(mount(32 + 10 * state), RaftConfig.defaults());
+
+        assertThat(load).succeedsWithin(SOON.multipliedBy(5));
+        System.out.println("a state of " + state + " MiB: the peak was " + (peakBytes.get() >> 10) + " KiB");
     }
 
     @FullCampaign
