@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -24,6 +25,9 @@ final class Calls {
 
     /** Changes that a watch fetches ahead of its subscriber. */
     static final int MAX_UNREAD = 64;
+
+    /** So long an answer waits for a thread. The threads of subscribers need half of that time to grow to their limit. */
+    static final Duration THREAD_WAIT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
 
@@ -64,30 +68,33 @@ final class Calls {
             AtomicBoolean admitted = new AtomicBoolean();
             Mono<T> tries = tries(call, attempt).doFirst(() -> admitted.set(true));
             return limited(call, admission.admit(bytes, tries), admitted::get)
-                    .publishOn(callbacks)
-                    .timeout(timeout.multipliedBy(2), Mono.defer(() -> untold(call)), loop)
-                    .as(Calls::eager);
+                    .materialize()
+                    .flatMap(outcome -> Mono.just(outcome)
+                            .publishOn(callbacks)
+                            .timeout(THREAD_WAIT, Mono.defer(() -> untold(call, outcome.getThrowable())), loop))
+                    .dematerialize();
         });
     }
 
     /** The subscribers that block all threads may wait for this very answer. */
-    private <T> Mono<T> untold(Call call) {
-        Failure why = Failure.busy("no thread for this client's subscribers came free within " + timeout.toMillis()
-                + " ms: block in fewer subscribers at a time");
-        return Mono.<T>error(call.conclude(why)).publishOn(urgentCallbacks);
+    private <T> Mono<T> untold(Call call, @Nullable Throwable failure) {
+        Failure why = Failure.busy("no thread for this client's subscribers came free within " + THREAD_WAIT.toSeconds()
+                + " s: block in fewer subscribers at a time");
+        return Mono.<T>error(failure != null ? failure : call.conclude(why)).publishOn(urgentCallbacks);
     }
 
     /** A request of the session, which must not wait behind the application's load. The coordination bounds these requests itself. */
     <T> Mono<T> atOnce(Call.Effect effect, BiFunction<Connection, Call, Mono<T>> attempt) {
         return Mono.defer(() -> {
             Call call = new Call(effect);
-            return eager(limited(call, tries(call, attempt), () -> true));
+            return limited(call, tries(call, attempt), () -> true);
         });
     }
 
     private <T> Mono<T> limited(Call call, Mono<T> tries, BooleanSupplier admitted) {
         return tries.timeout(timeout, Mono.error(() -> late(call, admitted.getAsBoolean())), loop)
-                .onErrorMap(call::conclude);
+                .onErrorMap(call::conclude)
+                .as(Calls::eager);
     }
 
     /** RSocket sends a request only on demand, and the time runs already. So this asks for the answer at once. */

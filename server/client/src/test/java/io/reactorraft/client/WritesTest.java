@@ -247,7 +247,7 @@ class WritesTest {
                 blocked.keys(Codec.utf8()).put("key", "value").toFuture();
         CompletableFuture<?> get = blocked.keys(Codec.utf8()).get("key").toFuture();
 
-        cluster.pass(TIMEOUT.multipliedBy(2));
+        cluster.pass(Calls.THREAD_WAIT);
 
         assertThat(ScriptedCluster.failure(put)).isInstanceOf(RaftException.OutcomeUnknown.class);
         assertThat(ScriptedCluster.failure(get))
