@@ -36,11 +36,11 @@ public interface SelfManagedGroup {
     }
 
     /**
-     * Says whether the application passes its readiness probe. A list that names an instance only after {@link DiscoveryStatus#readyToServe}
-     * may hide instances that are not ready, so that instance bootstraps no group. It does bootstrap if the list comes more than twice the
-     * settle time after the application was ready, too. The Spring Boot starter calls this method. Never blocks.
+     * Call this when the node starts, and whenever the application's readiness probe begins to pass, as the Spring Boot starter does.
+     * A list that names an instance only after {@link DiscoveryStatus#readyToServe} may hide instances that are not ready. So that instance
+     * bootstraps no group, unless that moment and the latest call were both more than twice the settle time ago. Never blocks.
      */
-    default void applicationReady(boolean isReady) {}
+    default void readinessChanged() {}
 
     /**
      * For how long no other group than the present one has run, including the time in which all listed instances waited for the

@@ -28,7 +28,7 @@ final class Listing {
     private final InstanceSettings settings;
     private long startedNanos;
     private @Nullable Long readyNanos;
-    private @Nullable Long applicationReadyNanos;
+    private @Nullable Long probeChangedNanos;
     private boolean followsReadiness;
     private volatile long firstListedNanos;
     private volatile List<String> latest = List.of();
@@ -103,7 +103,7 @@ final class Listing {
         boolean isNamed = namesThisInstance(list);
         if (isNamed && !wasListed) {
             firstListedNanos = instance.nanoTime();
-            followsReadiness = readyNanos != null && !(isLongAgo(readyNanos) && isLongAgo(applicationReadyNanos));
+            followsReadiness = readyNanos != null && !(isLongAgo(readyNanos) && isLongAgo(probeChangedNanos));
             wasListed = true;
         }
         wasOverdue |= isDue && !wasListed;
@@ -150,8 +150,8 @@ final class Listing {
         readyNanos = instance.nanoTime();
     }
 
-    void applicationReady(boolean isReady) {
-        applicationReadyNanos = isReady ? Objects.requireNonNullElse(applicationReadyNanos, instance.nanoTime()) : null;
+    void probeChanged() {
+        probeChangedNanos = instance.nanoTime();
     }
 
     /** Whether the list may have named this instance because it became ready. Such a list hides those that start or stop. */

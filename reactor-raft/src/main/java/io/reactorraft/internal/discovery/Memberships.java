@@ -266,8 +266,8 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     }
 
     @Override
-    public void applicationReady(boolean isReady) {
-        instance.control().post(() -> records.listing().applicationReady(isReady));
+    public void readinessChanged() {
+        instance.control().post(records.listing()::probeChanged);
     }
 
     @Override

@@ -90,7 +90,7 @@ final class Instance {
         node.leadership().subscribe(this::shows);
         node.closed().subscribe(this::closed, this::closed);
         node.start().subscribe(nothing -> {}, failure -> {}); // closed() tells why
-        managed.applicationReady(true);
+        managed.readinessChanged();
         new Jobs(this, coordination, stage, checks.holders()).begin();
     }
 

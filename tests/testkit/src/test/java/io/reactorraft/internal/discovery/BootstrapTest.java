@@ -180,11 +180,11 @@ class BootstrapTest {
         Pod pod = pods.add(1);
         pods.listed.clear();
         pods.start(pod);
+        Runnable tell = tellsOfItsReadiness ? pod.group()::readinessChanged : () -> {};
+        tell.run();
         pods.pass(Deployment.SETTLE.multipliedBy(2L * Readiness.PATIENCE_IN_SETTLE_TIMES));
 
-        if (tellsOfItsReadiness) {
-            pod.group().applicationReady(true);
-        }
+        tell.run();
         pods.pass(Deployment.SETTLE);
         pods.listed.add(pod.address);
         pods.pass(Deployment.SETTLE.multipliedBy(3));
@@ -200,7 +200,7 @@ class BootstrapTest {
         Pod pod = pods.add(1);
         pods.listed.clear();
         pods.start(pod);
-        pod.group().applicationReady(true);
+        pod.group().readinessChanged();
         pods.pass(Deployment.SETTLE.multipliedBy(settleTimes));
 
         pods.listed.add(pod.address);

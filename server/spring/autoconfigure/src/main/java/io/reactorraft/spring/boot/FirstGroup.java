@@ -33,6 +33,7 @@ final class FirstGroup {
     /** The node opens. */
     void begin(Mono<Void> shutdown) {
         node.ready().or(shutdown).timeout(limit, Mono.empty()).subscribe(null, failed -> end(), this::end);
+        node.selfManaged().ifPresent(SelfManagedGroup::readinessChanged);
         node.selfManaged()
                 .ifPresent(group -> Mono.delay(LOOK)
                         .takeUntilOther(over())
@@ -65,12 +66,10 @@ final class FirstGroup {
         }
     }
 
-    /** Once the application was ready, it has callers who want an answer soon. */
-    void applicationReady(boolean isReady) {
-        if (isReady) {
-            isApplicationReady = true;
-        }
-        node.selfManaged().ifPresent(group -> group.applicationReady(isReady));
+    /** From now on the application has callers who want an answer soon. */
+    void applicationIsReady() {
+        isApplicationReady = true;
+        node.selfManaged().ifPresent(SelfManagedGroup::readinessChanged);
     }
 
     /** Whether a request that begins now belongs to the start of the application, and has to wait for the group. */

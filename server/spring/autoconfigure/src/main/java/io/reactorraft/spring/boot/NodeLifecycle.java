@@ -43,7 +43,7 @@ final class NodeLifecycle implements SmartLifecycle {
         runner.requireNotStopped();
         if (waits) {
             runner.awaitOpened();
-            runner.firstGroup().applicationReady(true);
+            runner.firstGroup().applicationIsReady();
         }
         leaving.guards().stand();
         if (node.status().leadership().leading()) { // at once, as in tests: then no job should miss its first run

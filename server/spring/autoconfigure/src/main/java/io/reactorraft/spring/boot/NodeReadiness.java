@@ -59,8 +59,8 @@ final class NodeReadiness implements ApplicationRunner, ApplicationListener<Avai
     /** Comes after the runners, and after the listeners of {@code ApplicationReadyEvent}. */
     @Override
     public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
-        if (event.getState() instanceof ReadinessState state) {
-            runner.firstGroup().applicationReady(state == ReadinessState.ACCEPTING_TRAFFIC);
+        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+            runner.firstGroup().applicationIsReady();
         }
     }
 

@@ -97,11 +97,11 @@ class FirstGroupTest {
     void theGroupHearsOfTheApplicationsReadiness() {
         SelfManagedGroup group = groupThatLists("other");
 
-        first.applicationReady(true);
-        first.applicationReady(false);
+        shutdown.tryEmitEmpty();
+        first.begin(shutdown.asMono());
+        Mockito.verify(group).readinessChanged();
 
-        Mockito.verify(group).applicationReady(true);
-        Mockito.verify(group).applicationReady(false);
-        assertThat(first.holdsRequestsBack()).isFalse();
+        first.applicationIsReady();
+        Mockito.verify(group, Mockito.times(2)).readinessChanged();
     }
 }
