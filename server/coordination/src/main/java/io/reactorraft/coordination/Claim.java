@@ -1,6 +1,7 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Kind;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -188,5 +189,13 @@ final class Claim {
 
     void confirmRelease() {
         released.tryEmitEmpty();
+    }
+
+    Command acquire(long session) {
+        return Commands.acquire(session, number(), kind(), name(), ifFree());
+    }
+
+    Command release(long session) {
+        return Commands.release(session, number(), kind(), name());
     }
 }

@@ -10,7 +10,6 @@ import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Silence;
-import io.reactorraft.coordination.serving.ClientSessions;
 
 /** Makes the commands of sessions, locks, leaderships and jobs. */
 final class Commands {
@@ -69,15 +68,7 @@ final class Commands {
                 .build();
     }
 
-    static Command acquire(long session, Claim claim) {
-        return acquire(session, claim.number(), claim.kind(), claim.name(), claim.ifFree());
-    }
-
-    static Command acquire(ClientSessions.Request request, boolean ifFree) {
-        return acquire(request.session(), request.number(), kind(request.kind()), request.name(), ifFree);
-    }
-
-    private static Command acquire(long session, long number, Kind kind, String name, boolean ifFree) {
+    static Command acquire(long session, long number, Kind kind, String name, boolean ifFree) {
         return Command.newBuilder()
                 .setAcquire(Acquire.newBuilder()
                         .setSession(session)
@@ -88,15 +79,7 @@ final class Commands {
                 .build();
     }
 
-    static Command release(long session, Claim claim) {
-        return release(session, claim.number(), claim.kind(), claim.name());
-    }
-
-    static Command release(ClientSessions.Request request) {
-        return release(request.session(), request.number(), kind(request.kind()), request.name());
-    }
-
-    private static Command release(long session, long number, Kind kind, String name) {
+    static Command release(long session, long number, Kind kind, String name) {
         return Command.newBuilder()
                 .setRelease(Release.newBuilder()
                         .setSession(session)
@@ -114,12 +97,5 @@ final class Commands {
         return Command.newBuilder()
                 .setFree(Free.newBuilder().setName(lock).setFence(fence))
                 .build();
-    }
-
-    static Kind kind(ClientSessions.Kind kind) {
-        return switch (kind) {
-            case LOCK -> Kind.LOCK;
-            case LEADERSHIP -> Kind.LEADERSHIP;
-        };
     }
 }

@@ -35,7 +35,7 @@ public interface Coordination {
      * @throws IllegalArgumentException if the node was built without {@link #state}
      */
     static Coordination of(RaftNode<?, ?> node) {
-        return of(node, LocalCoordination.SESSION_TIME);
+        return of(node, Limits.DEFAULT_SESSION_TIME);
     }
 
     /**

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
-import io.reactorraft.RaftNode;
+import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.HeldNames.Request;
 import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Command;
@@ -21,8 +21,6 @@ import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.Result.Reason;
-import io.reactorraft.coordination.serving.ClientSessions;
-import io.reactorraft.coordination.serving.ServedState;
 import io.reactorraft.coordination.store.SortedTree;
 import io.reactorraft.coordination.store.Versioned;
 import java.nio.ByteBuffer;
@@ -46,7 +44,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>Whoever changes what a command does adds a version to {@link Rules}.
  */
-final class CoordinationState implements ServedState {
+public final class CoordinationState implements StateMachine<Command, Result> {
     private static final Codec<Command> COMMANDS = MessageCodecs.of(Command.parser());
     private static final Codec<Result> RESULTS = MessageCodecs.of(Result.parser());
 
@@ -184,12 +182,6 @@ final class CoordinationState implements ServedState {
         entries = entries.with(key, value);
     }
 
-    @Override
-    public ClientSessions clientSessions(RaftNode<?, ?> node) {
-        return new GroupSessions(new PartGroup(node), Workers.start(node.id())).start();
-    }
-
-    @Override
     public long hash() {
         return StateHash.of(this);
     }

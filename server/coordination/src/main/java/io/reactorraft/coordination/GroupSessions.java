@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** The sessions of clients, as one node of the group offers them. The group has all of their state; this only waits with them. */
-final class GroupSessions implements ClientSessions {
+public final class GroupSessions implements ClientSessions {
     /** Of those that wait for a name, so many are shown. */
     static final int MAX_SHOWN = 100;
 
@@ -32,16 +32,16 @@ final class GroupSessions implements ClientSessions {
     private final StateLists lists;
     private final Mono<Answer> outOfTouch;
 
-    GroupSessions(Group group, Workers workers) {
+    public GroupSessions(Group group, Workers workers) {
         this.group = group;
         this.workers = workers;
-        this.backend = new ReplicaBackend(group, workers, LocalCoordination.SESSION_TIME, waiting);
+        this.backend = new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME, waiting);
         this.lists = new StateLists(group);
         this.outOfTouch = outOfTouch(group, workers);
     }
 
     /** Does nothing until the node runs, and ends with it. */
-    GroupSessions start() {
+    public GroupSessions start() {
         backend.start().ended().subscribe(nothing -> {}, impossible -> {}, waiting::end);
         return this;
     }
@@ -126,7 +126,7 @@ final class GroupSessions implements ClientSessions {
         HeldNames.Request waits = new HeldNames.Request(request.session(), request.number());
         return Mono.usingWhen(
                 Mono.fromSupplier(() -> listenFor(waits)), // first, since the grant may overtake the answer
-                told -> propose(Commands.acquire(request, false))
+                told -> propose(ClientRequests.acquire(request, false))
                         .switchIfEmpty(Mono.firstWithSignal(told.asMono(), outOfTouch)
                                 .publishOn(workers.signals())
                                 .flatMap(answer -> checked(request, answer))
@@ -141,7 +141,7 @@ final class GroupSessions implements ClientSessions {
     }
 
     private Mono<Answer> takeIfFree(Request request) {
-        return propose(Commands.acquire(request, true));
+        return propose(ClientRequests.acquire(request, true));
     }
 
     /** Under version 1 of the rules, a client may have used one number for two names, and then has the other one. */
@@ -151,7 +151,7 @@ final class GroupSessions implements ClientSessions {
         }
         return group.read(Consistency.STALE, state -> {
                     HeldNames.Holding held =
-                            state.names(Commands.kind(request.kind())).get(request.name());
+                            state.names(ClientRequests.kind(request.kind())).get(request.name());
                     return held != null && held.fence() == told.number();
                 })
                 .flatMap(holds -> holds
@@ -172,14 +172,14 @@ final class GroupSessions implements ClientSessions {
 
     @Override
     public Mono<Answer> release(Request request) {
-        return propose(Commands.release(request));
+        return propose(ClientRequests.release(request));
     }
 
     @Override
     public Mono<Holder> holder(Kind kind, String name) {
         return group.read(
                 Consistency.LINEARIZABLE,
-                state -> holder(state, state.names(Commands.kind(kind)).get(name)));
+                state -> holder(state, state.names(ClientRequests.kind(kind)).get(name)));
     }
 
     @Override

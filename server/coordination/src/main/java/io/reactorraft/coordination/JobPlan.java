@@ -21,15 +21,15 @@ final class JobPlan {
     /** Clocks that differ as they may do not put a job so far ahead. */
     private static final long AHEAD_MILLIS = 3 * JobMemory.CLOCK_ERROR_MILLIS;
 
-    private final Job job;
-    private final @Nullable Interval interval;
+    private final JobSpec job;
+    private final JobSpec.@Nullable Pace interval;
 
     /** Firings that follow one another, and the first firing after them. */
     private record Span(long count, long last, long next) {}
 
-    JobPlan(Job job) {
+    JobPlan(JobSpec job) {
         this.job = job;
-        this.interval = job.schedule() instanceof Interval fixed ? fixed : null;
+        this.interval = job.pace();
     }
 
     /**
@@ -58,7 +58,7 @@ final class JobPlan {
         return JobCommand.newBuilder().setDefine(define(first).setSince(since));
     }
 
-    Job job() {
+    JobSpec job() {
         return job;
     }
 

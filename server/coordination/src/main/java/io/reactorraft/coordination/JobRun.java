@@ -51,7 +51,7 @@ final class JobRun {
             Function<? super Firing, ? extends Publisher<?>> work) {
         this.plan = plan;
         this.lock = new RunLock(link.id(), owner, workers);
-        this.turn = plan.job().hooks().turns().get();
+        this.turn = plan.job().turns().get();
         this.owner = owner;
         this.workers = workers;
         this.link = link;

@@ -46,7 +46,7 @@ final class Jobs {
     }
 
     /** As {@link Coordination#schedule}. */
-    Flux<JobEvent> schedule(Job job, Function<? super Firing, ? extends Publisher<?>> work) {
+    Flux<JobEvent> schedule(JobSpec job, Function<? super Firing, ? extends Publisher<?>> work) {
         return Flux.<JobEvent>create(sink -> {
                     Scheduled scheduled = new Scheduled(job, work, sink);
                     thread.execute(scheduled::start);
@@ -59,7 +59,7 @@ final class Jobs {
 
     /** One subscription. On the job's thread. */
     private final class Scheduled implements JobRunner.Listener {
-        private final Job job;
+        private final JobSpec job;
         private final FluxSink<JobEvent> sink;
         private final JobRunner runner;
         private final Disposable.Composite signals = Disposables.composite();
@@ -67,7 +67,7 @@ final class Jobs {
         private boolean isStarted;
         private boolean stands;
 
-        Scheduled(Job job, Function<? super Firing, ? extends Publisher<?>> work, FluxSink<JobEvent> sink) {
+        Scheduled(JobSpec job, Function<? super Firing, ? extends Publisher<?>> work, FluxSink<JobEvent> sink) {
             this.job = job;
             this.sink = sink;
             JobLink link = new JobLink(job.id(), backend, commands, changes, workers);
@@ -86,9 +86,9 @@ final class Jobs {
                 return;
             }
             isStarted = true;
-            signals.add(Mono.from(job.hooks().stop()).then().subscribe(null, this::fail, this::stop));
-            Publisher<Boolean> given = job.ownership().given();
-            signals.add(Flux.from(job.hooks().ready()).subscribe(now -> thread.execute(() -> ready(now)), this::fail));
+            signals.add(Mono.from(job.stop()).then().subscribe(null, this::fail, this::stop));
+            Publisher<Boolean> given = job.owns();
+            signals.add(Flux.from(job.ready()).subscribe(now -> thread.execute(() -> ready(now)), this::fail));
             if (given != null) {
                 signals.add(Flux.from(given)
                         .subscribe(owns -> thread.execute(() -> runner.own(owns)), this::fail, this::stop));
@@ -102,16 +102,16 @@ final class Jobs {
         }
 
         private void updateStanding() {
-            if (!isStarted || job.ownership().given() != null) {
+            if (!isStarted || job.owns() != null) {
                 return;
             }
             if (runner.isReady() && !stands) {
                 stands = true;
-                leaderships.add(job.ownership().leadership(), runner);
+                leaderships.add(job.leadership(), runner);
             } else if (!runner.isReady() && stands && runner.isBetweenRuns()) {
                 stands = false;
                 runner.own(false);
-                leaderships.remove(job.ownership().leadership(), runner);
+                leaderships.remove(job.leadership(), runner);
             }
         }
 
@@ -135,7 +135,7 @@ final class Jobs {
                 isStarted = false;
                 signals.dispose();
                 runner.dispose();
-                leaderships.remove(job.ownership().leadership(), runner);
+                leaderships.remove(job.leadership(), runner);
                 ids.remove(job.id());
             }
         }

@@ -1,11 +1,11 @@
 package io.reactorraft.coordination;
 
-import io.reactorraft.coordination.serving.ClientSessions;
+import java.time.Duration;
 
 /** What the replicated state is bounded by. Every replica must refuse the same command, so these are not settings. */
-final class Limits {
+public final class Limits {
     /** Characters of the name of a lock or leadership, of a key and of an instance. */
-    static final int MAX_NAME = ClientSessions.MAX_NAME;
+    public static final int MAX_NAME = 512;
 
     /** Processes that may use the coordination at a time. */
     static final int MAX_SESSIONS = 10_000;
@@ -36,6 +36,9 @@ final class Limits {
 
     /** Bytes of all entries of all maps, as the store's tree counts them. */
     static final long MAX_MAP_BYTES = 16 * 1024 * 1024;
+
+    /** Time without a heartbeat until a process counts as gone, unless the application sets another. */
+    static final Duration DEFAULT_SESSION_TIME = Duration.ofSeconds(15);
 
     /** Less than this, and a short collection of garbage costs a process its locks. */
     static final int MIN_SESSION_MILLIS = 100;

@@ -13,8 +13,6 @@ import reactor.core.publisher.Flux;
 
 /** The coordination as one process sees it: its session, and all that asks for something. */
 final class LocalCoordination implements Coordination, OnBackend {
-    /** Time without a heartbeat until a process counts as gone, unless the application sets another. */
-    static final Duration SESSION_TIME = Duration.ofSeconds(15);
 
     /** A shorter session would not outlast an election. */
     static final Duration MIN_SESSION_TIME = Duration.ofSeconds(1);
@@ -90,7 +88,28 @@ final class LocalCoordination implements Coordination, OnBackend {
 
     @Override
     public Flux<JobEvent> schedule(Job job, Function<? super Firing, ? extends Publisher<?>> work) {
-        return jobs.schedule(job, work);
+        return jobs.schedule(specOf(job), work);
+    }
+
+    /** A copy, so that the getters of {@link Job} need not become API. */
+    static JobSpec specOf(Job job) {
+        JobSpec.Pace pace = job.schedule() instanceof Interval fixed
+                ? new JobSpec.Pace(fixed.length(), fixed.initialDelay(), fixed.fromEnd())
+                : null;
+        return new JobSpec(
+                job.id(),
+                job.schedule(),
+                pace,
+                job.ownership().leadership(),
+                job.ownership().given(),
+                job.hooks().ready(),
+                job.hooks().stop(),
+                job.hooks().turns(),
+                job.latenessMillis(),
+                job.timeout(),
+                job.maxRepeats(),
+                job.maxRetries(),
+                job.retryMillis());
     }
 
     @Override

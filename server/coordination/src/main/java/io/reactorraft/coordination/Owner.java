@@ -249,7 +249,7 @@ final class Owner implements SessionKeeper.Listener {
         claim.askIn(session);
         if (session != 0) {
             commands.send(
-                    Commands.acquire(session, claim),
+                    claim.acquire(session),
                     result -> answered(claim, session, result),
                     error -> failed(claim, session, error));
         }
@@ -308,7 +308,7 @@ final class Owner implements SessionKeeper.Listener {
     }
 
     private void tellReleased(Claim claim, long session) {
-        commands.send(Commands.release(session, claim), done -> forget(claim), error -> {
+        commands.send(claim.release(session), done -> forget(claim), error -> {
             claim.confirmRelease(); // nobody waits longer than for one try
             later(() -> {
                 if (claims.get(claim.number()) == claim) {

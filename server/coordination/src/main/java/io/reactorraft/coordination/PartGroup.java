@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
 /** A node of which the coordination is a part. */
-final class PartGroup implements Group {
+public final class PartGroup implements Group {
     private static final Context OWN_WRITE = Context.of(Tracing.BEGINS_NO_TRACE, true);
 
     private final RaftNode<?, ?> node;
@@ -24,7 +24,7 @@ final class PartGroup implements Group {
     private final RulesGate gate;
 
     /** @throws IllegalArgumentException if the node was built without the coordination */
-    PartGroup(RaftNode<?, ?> node) {
+    public PartGroup(RaftNode<?, ?> node) {
         this.node = node;
         this.part = node.part(CoordinationState.class);
         this.gate = new RulesGate(

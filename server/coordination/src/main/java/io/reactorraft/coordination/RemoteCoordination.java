@@ -8,7 +8,7 @@ import reactor.core.scheduler.Schedulers;
 /** The door through which the client of a server gets its {@link Coordination}. Not for applications. */
 public final class RemoteCoordination {
     /** Time without a heartbeat until a process counts as gone, unless the application sets another. */
-    public static final Duration SESSION_TIME = LocalCoordination.SESSION_TIME;
+    public static final Duration SESSION_TIME = Limits.DEFAULT_SESSION_TIME;
 
     /** Bytes of one value of a shared map. */
     public static final int MAX_VALUE_BYTES = Limits.MAX_VALUE_BYTES;

@@ -39,7 +39,7 @@ final class StateLists implements SessionLists {
             ClientSessions.Kind kind, String prefix, String after, int limit, Consistency consistency) {
         return group.read(consistency, state -> {
             Map<String, HeldNames.Holding> all =
-                    state.names(Commands.kind(kind)).all();
+                    state.names(ClientRequests.kind(kind)).all();
             Stream<HeldName> names = all.entrySet().stream()
                     .filter(held ->
                             held.getKey().startsWith(prefix) && held.getKey().compareTo(after) > 0)

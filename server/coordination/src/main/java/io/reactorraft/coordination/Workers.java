@@ -17,7 +17,7 @@ import reactor.util.retry.Retry;
  * @param cancels cancels work that has lost its name; a task may block, and delays no other task
  * @param nanoTime never falls, whatever becomes of the clock of the machine
  */
-record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, LongSupplier nanoTime) {
+public record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, LongSupplier nanoTime) {
     private static final long IDLE_SECONDS = 10;
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
@@ -27,7 +27,7 @@ record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, LongSuppli
     }
 
     /** The threads end by themselves once nothing is left to do. */
-    static Workers start(String instance) {
+    public static Workers start(String instance) {
         ScheduledThreadPoolExecutor executor =
                 new ScheduledThreadPoolExecutor(1, work -> new OwnerThread(work, instance));
         executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);

@@ -65,7 +65,7 @@ class CoordinationStateTest {
         long one = open("one");
         long other = open("other");
         acquire(one, 1, "stock");
-        Command ifFree = Commands.acquire(other, claim(1, "stock", true));
+        Command ifFree = claim(1, "stock", true).acquire(other);
         assertThat(apply(ifFree).getOutcome()).isEqualTo(Outcome.REFUSED);
         release(one, 1, "stock");
 
@@ -174,7 +174,7 @@ class CoordinationStateTest {
 
         assertThat(bytes(copy)).isEqualTo(bytes(state));
         assertThat(copy.names(Kind.LOCK).requests()).isEqualTo(3_000);
-        Command late = Commands.release(one, claim(7, "lock 7", false));
+        Command late = claim(7, "lock 7", false).release(one);
         copy.apply(entry(late));
         assertThat(holding(copy, "lock 7").owner()).isEqualTo(new HeldNames.Request(other, 1));
     }
@@ -216,8 +216,8 @@ class CoordinationStateTest {
     @Test
     void refusesNamesOfTheWrongLength() {
         long one = open("one");
-        assertRejected(Commands.acquire(one, claim(1, "", false)), "1 to 512 characters, got 0");
-        assertRejected(Commands.acquire(one, claim(1, "x".repeat(513), false)), "1 to 512 characters, got 513");
+        assertRejected(claim(1, "", false).acquire(one), "1 to 512 characters, got 0");
+        assertRejected(claim(1, "x".repeat(513), false).acquire(one), "1 to 512 characters, got 513");
         assertRejected(Commands.open("one", 99), "100 to 600000 ms without a heartbeat, got 99");
     }
 
@@ -235,8 +235,7 @@ class CoordinationStateTest {
         for (int i = 1; i <= Limits.MAX_REQUESTS; i++) {
             acquire(one, i, "lock " + i / 2);
         }
-        assertRejected(
-                Commands.acquire(one, claim(Limits.MAX_REQUESTS + 1, "more", false)), "200000 locks and requests");
+        assertRejected(claim(Limits.MAX_REQUESTS + 1, "more", false).acquire(one), "200000 locks and requests");
         release(one, 1, "lock 0");
         assertThat(acquire(one, Limits.MAX_REQUESTS + 1, "more").getOutcome()).isEqualTo(Outcome.DONE);
     }
@@ -333,11 +332,11 @@ class CoordinationStateTest {
     }
 
     private Result acquire(long session, long request, String name) {
-        return apply(Commands.acquire(session, claim(request, name, false)));
+        return apply(claim(request, name, false).acquire(session));
     }
 
     private void release(long session, long request, String name) {
-        apply(Commands.release(session, claim(request, name, false)));
+        apply(claim(request, name, false).release(session));
     }
 
     private void put(String key, String value) {

@@ -15,7 +15,13 @@ class JobAheadTest extends JobCases {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFixedRateOrDelayGoesOnAfterAClockWasAhead(boolean fromEnd) {
-        start("a", Job.of("job", new Interval(seconds(1), Duration.ZERO, fromEnd)));
+        start(
+                "a",
+                Job.of(
+                        "job",
+                        fromEnd
+                                ? Schedule.fixedDelay(seconds(1), Duration.ZERO)
+                                : Schedule.fixedRate(seconds(1), Duration.ZERO)));
         runAheadForSixSeconds();
         passUntil(26);
 
@@ -119,6 +125,7 @@ class JobAheadTest extends JobCases {
 
     private boolean standsStill() {
         var known = Objects.requireNonNull(world.group().newest().jobs().all().get("job"));
-        return new JobPlan(EACH_MINUTE).standsStill(known, world.now().toEpochMilli());
+        return new JobPlan(Wiring.specOf(EACH_MINUTE))
+                .standsStill(known, world.now().toEpochMilli());
     }
 }

@@ -69,7 +69,7 @@ final class JobApplication {
 
     private static void stand(JobInstance instance, Job job) {
         instance.coordination()
-                .leadership(job.ownership().leadership())
+                .leadership(Wiring.specOf(job).leadership())
                 .whileLeader(grant -> Flux.never())
                 .onErrorComplete()
                 .subscribe();

@@ -32,9 +32,8 @@ final class JobInstance {
         this.events = events;
         passUntil(nanos);
         Scheduler signals = new WallClock(ModelGroup.BEGIN.plus(clockError));
-        this.coordination = new LocalCoordination(
-                        member, new Workers(threads, signals, thread.cancels(), () -> now), sessionTime)
-                .start();
+        this.coordination =
+                Wiring.start(member, new Workers(threads, signals, thread.cancels(), () -> now), sessionTime);
     }
 
     /** The same threads, with a date. */

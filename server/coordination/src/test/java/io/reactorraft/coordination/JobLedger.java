@@ -25,6 +25,7 @@ final class JobLedger {
     private static final Duration LOG_ERROR = Duration.ofSeconds(18);
 
     private final Job job;
+    private final JobSpec spec;
     private final JobWorld world;
     private final Duration clockError;
     private final List<String> violations = new ArrayList<>();
@@ -52,6 +53,7 @@ final class JobLedger {
     /** @param clockError by how much the clock of an instance may be ahead */
     JobLedger(Job job, JobWorld world, Duration clockError) {
         this.job = job;
+        this.spec = Wiring.specOf(job);
         this.world = world;
         this.clockError = clockError;
     }
@@ -76,7 +78,8 @@ final class JobLedger {
         running.removeIf(each -> each.instance.member().isGone() || each.instance.pauses() != each.pauses);
         require(running.stream().allMatch(each -> isGivenUp(each, instance)), firing + " begins beside an open run");
         running.add(new Running(instance, instance.pauses(), firing.fencingToken(), session, ends));
-        if (job.schedule() instanceof Interval fixed && fixed.fromEnd() && lastEnd != null && firing.attempt() == 1) {
+        JobSpec.Pace fixed = spec.pace();
+        if (fixed != null && fixed.fromEnd() && lastEnd != null && firing.attempt() == 1) {
             require(
                     wasAhead || !now.plus(LOG_ERROR).isBefore(lastEnd.plus(fixed.length())),
                     firing + " begins too soon after " + lastEnd);
@@ -105,7 +108,7 @@ final class JobLedger {
     void beginAnew(@Nullable StoredJob restored) {
         lastEnd = null;
         owesRetry = false;
-        if (job.maxRepeats() > 0 && world.group().onlyGroupFor().isPresent()) {
+        if (spec.maxRepeats() > 0 && world.group().onlyGroupFor().isPresent()) {
             begun.clear(); // such a job would rather run twice than never
         }
         if (restored != null) {
@@ -158,11 +161,11 @@ final class JobLedger {
             claimedAhead.add(run.getScheduled());
         }
         require(last.getOutcome() != RunOutcome.RUN_BROKEN_OFF || last.getReported(), "nobody reports", last);
-        require(run.getAttempt() - run.getRetries() <= job.maxRepeats() + 1, "a run is repeated too often", run);
-        require(run.getRetries() <= job.maxRetries(), "a run is tried too often", run);
-        long late = run.getBegan() - last.getEnded() - job.retryMillis();
+        require(run.getAttempt() - run.getRetries() <= spec.maxRepeats() + 1, "a run is repeated too often", run);
+        require(run.getRetries() <= spec.maxRetries(), "a run is tried too often", run);
+        long late = run.getBegan() - last.getEnded() - spec.retryMillis();
         if (run.getAttempt() == 1) {
-            require(!owesRetry || late + clockSlack() > job.latenessMillis(), "a failed run is not tried again", last);
+            require(!owesRetry || late + clockSlack() > spec.latenessMillis(), "a failed run is not tried again", last);
         } else if (run.getRetries() > last.getRetries()) {
             require(last.getOutcome() == RunOutcome.RUN_FAILED, "a run is tried again that has not failed", last);
             require(endedAhead || late + clockSlack() >= 0, "a retry comes too soon", run);
@@ -186,7 +189,7 @@ final class JobLedger {
         lastEnd = world.now();
         endedAhead = world.group().isAhead();
         owesRetry = run.getOutcome() == RunOutcome.RUN_FAILED
-                && run.getRetries() < job.maxRetries()
+                && run.getRetries() < spec.maxRetries()
                 && world.group().version() == 3;
     }
 
@@ -203,7 +206,7 @@ final class JobLedger {
     }
 
     private boolean hasCalendar() {
-        return !(job.schedule() instanceof Interval);
+        return spec.pace() == null;
     }
 
     private List<Long> firings(long from, long until) {
@@ -225,7 +228,8 @@ final class JobLedger {
                 !JobRules.isUnreported(known.getLast()) || (lastEnd != null && lastEnd.isAfter(until)),
                 "nobody reports",
                 known.getLast());
-        if (job.schedule() instanceof Interval fixed) {
+        JobSpec.Pace fixed = spec.pace();
+        if (fixed != null) {
             Instant latest = world.now().plus(fixed.length()).plus(LOG_ERROR);
             require(known.hasOpen() || known.getNext() <= latest.toEpochMilli(), "the job stands still", known);
         } else {

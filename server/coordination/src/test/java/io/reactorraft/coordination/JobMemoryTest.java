@@ -111,7 +111,7 @@ class JobMemoryTest {
 
         Instant longAgo = Instant.ofEpochMilli(now).minus(Duration.ofDays(365));
         state.timeSetBack(longAgo);
-        JobPlan plan = new JobPlan(Job.of(ID, JobTest.every(Duration.ofHours(1))));
+        JobPlan plan = new JobPlan(Wiring.specOf(Job.of(ID, JobTest.every(Duration.ofHours(1)))));
         now = longAgo.toEpochMilli();
         assertThat(isDone(Objects.requireNonNull(plan.next(job(), new JobPlan.Moment(now, false, OptionalLong.empty())))
                         .setId(ID)))
@@ -177,7 +177,7 @@ class JobMemoryTest {
     @Test
     void aProcessThatOutlivesItsGroupDoesNotBeginAFiringAgainThatTheLostGroupMayHaveClaimed() {
         long firing = now + 60_000;
-        JobPlan plan = new JobPlan(Job.of(ID, JobTest.every(Duration.ofMinutes(1))));
+        JobPlan plan = new JobPlan(Wiring.specOf(Job.of(ID, JobTest.every(Duration.ofMinutes(1)))));
         assertThat(isDone(plan.create(now, now, null).setId(ID))).isTrue();
         StoredJob beforeTheClaim = job();
 
@@ -198,7 +198,7 @@ class JobMemoryTest {
 
     @Test
     void aProcessThatOutlivesItsGroupKeepsTheNextFiringUnlessTheLostClockWasDaysAhead() {
-        JobPlan plan = new JobPlan(Job.of(ID, JobTest.every(Duration.ofMinutes(1))));
+        JobPlan plan = new JobPlan(Wiring.specOf(Job.of(ID, JobTest.every(Duration.ofMinutes(1)))));
         assertThat(isDone(plan.create(now, now, null).setId(ID))).isTrue();
         long daysBefore = now - 2 * JobMemory.LONGEST_SETBACK.toMillis();
 
@@ -242,7 +242,7 @@ class JobMemoryTest {
     @Test
     void aFixedDelayThatKeepsItsNextFiringFromALostGroupIsNotBroughtForward() {
         Schedule daily = Schedule.fixedDelay(Duration.ofDays(1), Duration.ZERO);
-        JobPlan plan = new JobPlan(Job.of(ID, daily));
+        JobPlan plan = new JobPlan(Wiring.specOf(Job.of(ID, daily)));
         StoredJob earlier = StoredJob.newBuilder()
                 .setSchedule(daily.description())
                 .setNext(now + Duration.ofHours(23).toMillis())

@@ -40,7 +40,8 @@ class JobRunTest {
                 new JobCommands(backend, workers),
                 new JobChanges(backend, new JobThread(workers)),
                 workers);
-        JobPlan plan = new JobPlan(Job.of("job", Schedule.fixedRate(Duration.ofHours(1), Duration.ZERO)));
+        JobPlan plan =
+                new JobPlan(Wiring.specOf(Job.of("job", Schedule.fixedRate(Duration.ofHours(1), Duration.ZERO))));
         long now = world.now().toEpochMilli();
         StoredJob known = Objects.requireNonNull(
                 world.await(link.send(plan.create(now, now, null))).job());

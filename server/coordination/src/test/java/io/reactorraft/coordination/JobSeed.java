@@ -73,7 +73,7 @@ final class JobSeed {
         this.application = new JobApplication(world, random.split(), flaw, Duration.ofSeconds(isDaily ? 60 : 6));
         for (Job job : jobs()) {
             ledgers.add(new JobLedger(vary(job), world, CLOCK_ERROR));
-            lacking.put(job.ownership().leadership(), anyOrNone());
+            lacking.put(Wiring.specOf(job).leadership(), anyOrNone());
         }
     }
 
@@ -279,7 +279,7 @@ final class JobSeed {
             if (followsTheLeader && job.id().equals("poll")) {
                 application.schedule(
                         instance, job.ownedWhile(instance.leads(Duration.ofMillis(500))), ledger, startTime);
-            } else if (id.equals(lacking.get(job.ownership().leadership()))) {
+            } else if (id.equals(lacking.get(Wiring.specOf(job).leadership()))) {
                 application.leaveOut(instance, job);
             } else {
                 application.schedule(instance, job, ledger, id.equals(neverReady) ? NEVER : startTime);

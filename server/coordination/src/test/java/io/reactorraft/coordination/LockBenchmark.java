@@ -67,7 +67,7 @@ final class LockBenchmark {
         for (int i = 1; i <= LOCKS; i++) {
             Claim claim = new Claim(Kind.LOCK, String.format("warehouse/stock/%07d", i), Patience.UNLIMITED, null);
             claim.count(i);
-            apply(state, i + 1, Commands.acquire(session, claim));
+            apply(state, i + 1, claim.acquire(session));
         }
         long bytes = usedBytes() - before;
         System.out.printf(

@@ -55,7 +55,7 @@ class NextGroupTest {
         group.pass(MOMENT);
         group.slowCancels(true);
         group.loseMajority();
-        group.pass(LocalCoordination.SESSION_TIME);
+        group.pass(Limits.DEFAULT_SESSION_TIME);
 
         CompletableFuture<Void> maySearch = group.endMembership().toFuture();
         group.pass(MOMENT);
@@ -68,14 +68,14 @@ class NextGroupTest {
 
     @Test
     void aThreadThatHoldsALockGetsTheTimeOfASession() {
-        Owner owner = new Owner(backend(), group.workers(), LocalCoordination.SESSION_TIME, 1);
+        Owner owner = new Owner(backend(), group.workers(), Limits.DEFAULT_SESSION_TIME, 1);
         owner.start();
         Claim claim = owner.claim(new Claim(Kind.LOCK, "stock", Patience.UNLIMITED, new Thread(() -> {})));
         group.pass(MOMENT);
         assertThat(owner.holds(claim)).isTrue();
 
         CompletableFuture<Void> maySearch = owner.leaveMembership().toFuture();
-        group.pass(LocalCoordination.SESSION_TIME.minus(MOMENT));
+        group.pass(Limits.DEFAULT_SESSION_TIME.minus(MOMENT));
         assertThat(owner.holds(claim)).isFalse();
         assertThat(maySearch).isNotDone();
         group.pass(MOMENT);
@@ -84,7 +84,7 @@ class NextGroupTest {
     }
 
     private ReplicaBackend backend() {
-        return new ReplicaBackend(group, group.workers(), LocalCoordination.SESSION_TIME);
+        return new ReplicaBackend(group, group.workers(), Limits.DEFAULT_SESSION_TIME);
     }
 
     @Test

@@ -42,7 +42,7 @@ class OwnerTest {
     @Test
     void hasSoManyClaims() {
         Owner owner = new Owner(
-                new ReplicaBackend(group, workers, LocalCoordination.SESSION_TIME), workers, Duration.ofSeconds(15), 2);
+                new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME), workers, Duration.ofSeconds(15), 2);
         owner.start();
         Claim first = owner.claim(new Claim(Kind.LOCK, "a", Patience.UNLIMITED, null));
         owner.claim(new Claim(Kind.LOCK, "b", Patience.UNLIMITED, null));
@@ -60,7 +60,7 @@ class OwnerTest {
     @Test
     void asksSoMuchAtATime() {
         Owner owner = new Owner(
-                new ReplicaBackend(group, workers, LocalCoordination.SESSION_TIME),
+                new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME),
                 workers,
                 Duration.ofSeconds(15),
                 Owner.MAX_CLAIMS);

@@ -56,8 +56,8 @@ class ReplicatedStateTest {
                                 .setKey("key " + random.nextInt(3))
                                 .setRevision(0))
                         .build();
-            case 4, 5, 6 -> Commands.release(session, claim);
-            default -> Commands.acquire(session, claim);
+            case 4, 5, 6 -> claim.release(session);
+            default -> claim.acquire(session);
         };
     }
 

@@ -11,8 +11,6 @@ import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.Result.Reason;
-import io.reactorraft.coordination.serving.ClientSessions;
-import io.reactorraft.coordination.serving.ClientSessions.Request;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -94,11 +92,11 @@ class SecondRulesTest {
         long before = state.hash();
 
         for (long session : List.of(holds, waits)) {
-            Request leadership = new Request(ClientSessions.Kind.LEADERSHIP, "daily report", session, 1);
+
             assertThat(List.of(
                             release(session, 1, "daily+report"),
                             acquire(session, 1, "daily+report"),
-                            apply(Commands.release(leadership))))
+                            apply(Commands.release(session, 1, Kind.LEADERSHIP, "daily report"))))
                     .allSatisfy(result -> assertThat(result.getMistake()).contains("is for the lock 'daily report'"));
         }
 
@@ -123,7 +121,7 @@ class SecondRulesTest {
     @Test
     void aRefusalTellsATakenNameFromAUsedNumber() {
         acquire(open(), 1, "stock");
-        Command ifFree = Commands.acquire(request(open(), 1, "stock"), true);
+        Command ifFree = Commands.acquire(open(), 1, Kind.LOCK, "stock", true);
 
         assertThat(apply(ifFree).getReason()).isEqualTo(Reason.TAKEN);
         assertThat(apply(ifFree).getReason()).isEqualTo(Reason.OVER);
@@ -245,15 +243,11 @@ class SecondRulesTest {
     }
 
     private Result acquire(long session, long number, String name) {
-        return apply(Commands.acquire(request(session, number, name), false));
+        return apply(Commands.acquire(session, number, Kind.LOCK, name, false));
     }
 
     private Result release(long session, long number, String name) {
-        return apply(Commands.release(request(session, number, name)));
-    }
-
-    private static Request request(long session, long number, String name) {
-        return new Request(ClientSessions.Kind.LOCK, name, session, number);
+        return apply(Commands.release(session, number, Kind.LOCK, name));
     }
 
     private Result apply(Command command) {

@@ -18,7 +18,7 @@ class SessionFeedsTest {
     void aLateSubscriberIsToldTheGrantsOfItsOwnSessionAndThenItsEnd() {
         group.takeElsewhere("orders");
         long session = group.takeElsewhere("stock");
-        Backend backend = new ReplicaBackend(group, group.workers(), LocalCoordination.SESSION_TIME);
+        Backend backend = new ReplicaBackend(group, group.workers(), Limits.DEFAULT_SESSION_TIME);
 
         StepVerifier.create(backend.news(session))
                 .expectNextMatches(news -> news.getGranted().getFence() == session + 1)

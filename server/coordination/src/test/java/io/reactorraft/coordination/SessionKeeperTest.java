@@ -30,7 +30,7 @@ class SessionKeeperTest {
     void aSessionThatOpenedSlowlyIsKept(int secondsToOpen) {
         Group group = new SlowGroup(Duration.ofSeconds(secondsToOpen));
         SessionKeeper keeper = new SessionKeeper(
-                new ReplicaBackend(group, workers, LocalCoordination.SESSION_TIME),
+                new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME),
                 workers,
                 Duration.ofSeconds(15),
                 new Recording());

@@ -24,7 +24,7 @@ class SharedEntriesTest {
 
     @Test
     void requestsThatComeTogetherShareEntriesOfABoundedSize() {
-        LocalCoordination process = group.runningProcess();
+        Coordination process = group.runningProcess();
         int before = group.entries();
 
         holdForEver(process, CommandQueue.MAX_BATCH + 2);
@@ -36,7 +36,7 @@ class SharedEntriesTest {
 
     @Test
     void aGroupThatRefusesTheBatchGetsEachRequestByItselfForAWhile() {
-        LocalCoordination process = group.runningProcess();
+        Coordination process = group.runningProcess();
         int before = group.entries();
         group.failWith(new RaftException.Rejected("the command is too large"));
         holdForEver(process, 3);
@@ -109,6 +109,6 @@ class SharedEntriesTest {
     private static Command acquire(long session, long number, String name) {
         Claim claim = new Claim(Kind.LOCK, name, Patience.UNLIMITED, null);
         claim.count(number);
-        return Commands.acquire(session, claim);
+        return claim.acquire(session);
     }
 }

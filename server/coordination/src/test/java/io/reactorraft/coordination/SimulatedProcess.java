@@ -16,7 +16,7 @@ final class SimulatedProcess {
     private final ManualScheduler threads = new ManualScheduler();
     private final RandomGenerator random;
     private final Recorder recorder;
-    private final LocalCoordination coordination;
+    private final Coordination coordination;
     private final Disposable.Composite work = Disposables.composite();
     private final double speed;
     private long now;

@@ -22,12 +22,12 @@ final class TestCoordination implements AutoCloseable {
     }
 
     /** Another process. */
-    LocalCoordination join(String id, Duration sessionTime) {
+    Coordination join(String id, Duration sessionTime) {
         return new LocalCoordination(group(id), Workers.start(id), sessionTime).start();
     }
 
-    LocalCoordination join(String id) {
-        return join(id, LocalCoordination.SESSION_TIME);
+    Coordination join(String id) {
+        return join(id, Limits.DEFAULT_SESSION_TIME);
     }
 
     FaultyGroup group(String id) {

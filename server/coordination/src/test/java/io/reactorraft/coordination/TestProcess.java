@@ -14,7 +14,7 @@ final class TestProcess {
     private final AtomicLong stoodStill = new AtomicLong();
     private final TestCoordination around;
     private final FaultyGroup group;
-    private final LocalCoordination coordination;
+    private final Coordination coordination;
 
     TestProcess(String id, TestCoordination around) {
         this.around = around;
@@ -24,7 +24,7 @@ final class TestProcess {
                 Schedulers.parallel(),
                 CancelThreads.start(id, CancelThreads.MAX_THREADS),
                 () -> time.now(TimeUnit.NANOSECONDS) + stoodStill.get());
-        this.coordination = new LocalCoordination(group, workers, LocalCoordination.SESSION_TIME).start();
+        this.coordination = new LocalCoordination(group, workers, Limits.DEFAULT_SESSION_TIME).start();
         around.await(state -> state.instances().contains(id));
     }
 

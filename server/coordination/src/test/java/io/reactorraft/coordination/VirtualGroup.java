@@ -46,13 +46,13 @@ final class VirtualGroup implements Group {
     }
 
     /** A process on this member, before the member has caught up. */
-    LocalCoordination process() {
-        return new LocalCoordination(this, workers, LocalCoordination.SESSION_TIME).start();
+    Coordination process() {
+        return new LocalCoordination(this, workers, Limits.DEFAULT_SESSION_TIME).start();
     }
 
     /** A process that has its session. */
-    LocalCoordination runningProcess() {
-        LocalCoordination process = process();
+    Coordination runningProcess() {
+        Coordination process = process();
         becomeReady();
         pass(Duration.ofMillis(100));
         return process;
@@ -145,7 +145,7 @@ final class VirtualGroup implements Group {
         long session = commit(Commands.open("other", Limits.MAX_SESSION_MILLIS)).getNumber();
         Claim claim = new Claim(Kind.LOCK, name, Patience.UNLIMITED, null);
         claim.count(1);
-        commit(Commands.acquire(session, claim));
+        commit(claim.acquire(session));
         return session;
     }
 

@@ -42,7 +42,7 @@ class WaitingClientsTest {
         CompletableFuture<Answer> told =
                 waiting.add(new HeldNames.Request(holder, 1)).asMono().toFuture();
 
-        new Attachment(group, group.workers(), LocalCoordination.SESSION_TIME, List.of(waiting)).listen();
+        new Attachment(group, group.workers(), Limits.DEFAULT_SESSION_TIME, List.of(waiting)).listen();
 
         assertThat(told).isCompletedWithValueMatching(answer -> answer.outcome() == Outcome.DONE);
     }

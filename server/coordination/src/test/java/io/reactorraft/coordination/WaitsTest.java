@@ -72,9 +72,9 @@ class WaitsTest {
         logged.start();
         logger.addAppender(logged);
         Owner owner = new Owner(
-                new ReplicaBackend(group, group.workers(), LocalCoordination.SESSION_TIME),
+                new ReplicaBackend(group, group.workers(), Limits.DEFAULT_SESSION_TIME),
                 group.workers(),
-                LocalCoordination.SESSION_TIME,
+                Limits.DEFAULT_SESSION_TIME,
                 1);
         owner.claim(new Claim(Kind.LOCK, "stock", Patience.UNLIMITED, new Thread(() -> {}, "init")));
 

@@ -33,7 +33,7 @@ interface Nodes {
     static Nodes real(RSocketTransport transport) {
         return (config, tags, store, locks, metrics) -> {
             RaftNodeBuilder<Command, Result> builder = RaftNode.builder(config.id(), store)
-                    .part(RulesInForce.PART, locks)
+                    .part(RulesInForce.PART, locks.machine())
                     .dataDir(config.dataDir())
                     .clusterId(config.clusterId())
                     .members(config.initialCluster())

@@ -17,10 +17,4 @@ public final class RaftServer {
         System.exit(
                 CommandLineInterface.run(arguments, System.getenv(), new FileOutputStream(FileDescriptor.out), err));
     }
-
-    /** Which version runs, as the jar's manifest has it; {@code development} outside a jar. */
-    public static String version() {
-        String version = RaftServer.class.getPackage().getImplementationVersion();
-        return version == null ? "development" : version;
-    }
 }

@@ -53,7 +53,7 @@ public final class Server {
     private final ServerConfig config;
     private final Nodes nodes;
     private final String version;
-    private final ServedState locks = ServedState.create();
+    private final ServedState locks = new ServedState();
     private final KeyValueStore store = new KeyValueStore(locks::hash);
 
     /** One thread: it tells watchers, and compares replicas. */

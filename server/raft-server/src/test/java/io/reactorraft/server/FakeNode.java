@@ -69,7 +69,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
     private long index;
 
     public FakeNode(KeyValueStore store) {
-        this(store, ServedState.create());
+        this(store, new ServedState());
     }
 
     FakeNode(KeyValueStore store, ServedState locks) {
@@ -282,7 +282,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
 
     @Override
     public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
-        return new FakePart<>(type.cast(locks), applyThread, () -> before);
+        return new FakePart<>(type.cast(locks.machine()), applyThread, () -> before);
     }
 
     @Override

@@ -44,14 +44,14 @@ final class CoordinationGroup implements AutoCloseable {
     private final SharedMap<Long> own;
 
     CoordinationGroup() {
-        ServedState state = ServedState.create();
+        ServedState state = new ServedState();
         node = RaftNode.builder("n1")
                 .members("n1=memory:1")
                 .dataDir(Path.of("memory"))
                 .transport(new InMemoryNetwork(Schedulers.parallel(), 1).transport())
                 .logStore(new InMemoryLogStore())
                 .snapshotStore(new InMemorySnapshotStore())
-                .part("coordination", state)
+                .part("coordination", state.machine())
                 .build();
         sessions = state.clientSessions(node);
         coordination = Coordination.of(node);

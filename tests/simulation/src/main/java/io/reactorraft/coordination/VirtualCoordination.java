@@ -10,6 +10,6 @@ public final class VirtualCoordination {
     /** As {@link Coordination#of}. */
     public static Coordination of(RaftNode<?, ?> node, SimulatedProcess process) {
         Workers workers = new Workers(process.newThread(), process.newThread(), process.newThread(), process::nanoTime);
-        return new LocalCoordination(new PartGroup(node), workers, LocalCoordination.SESSION_TIME).start();
+        return new LocalCoordination(new PartGroup(node), workers, Limits.DEFAULT_SESSION_TIME).start();
     }
 }

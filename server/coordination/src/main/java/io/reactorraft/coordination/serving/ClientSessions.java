@@ -2,6 +2,7 @@ package io.reactorraft.coordination.serving;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.Limits;
 import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.proto.Command;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import reactor.core.publisher.Mono;
 public interface ClientSessions {
 
     /** Characters that the name of a lock, a leadership or a client may have. */
-    int MAX_NAME = 512;
+    int MAX_NAME = Limits.MAX_NAME;
 
     /**
      * Opens a session. If the answer is lost, the session ends by itself.

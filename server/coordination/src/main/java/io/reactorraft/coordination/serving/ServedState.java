@@ -2,16 +2,20 @@ package io.reactorraft.coordination.serving;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
-import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.CoordinationState;
+import io.reactorraft.coordination.GroupSessions;
+import io.reactorraft.coordination.PartGroup;
+import io.reactorraft.coordination.Workers;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 
 /** The state of the coordination, with what only a server asks of it. */
-public interface ServedState extends StateMachine<Command, Result> {
+public final class ServedState {
+    private final CoordinationState state = new CoordinationState();
 
-    /** A new state for {@link io.reactorraft.RaftNodeBuilder#part}. */
-    static ServedState create() {
-        return (ServedState) Coordination.state();
+    /** For {@link io.reactorraft.RaftNodeBuilder#part}. */
+    public StateMachine<Command, Result> machine() {
+        return state;
     }
 
     /**
@@ -19,11 +23,15 @@ public interface ServedState extends StateMachine<Command, Result> {
      *
      * @throws IllegalArgumentException if the node was built without the coordination
      */
-    ClientSessions clientSessions(RaftNode<?, ?> node);
+    public ClientSessions clientSessions(RaftNode<?, ?> node) {
+        return new GroupSessions(new PartGroup(node), Workers.start(node.id())).start();
+    }
 
     /**
      * The hash of the whole state; equal on replicas that applied the same entries. It is 0 until the coordination is first used, so a
      * replica agrees with those of a release that has none. Reads all of the state, on the apply thread.
      */
-    long hash();
+    public long hash() {
+        return state.hash();
+    }
 }

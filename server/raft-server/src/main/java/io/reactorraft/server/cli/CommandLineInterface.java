@@ -1,6 +1,6 @@
 package io.reactorraft.server.cli;
 
-import io.reactorraft.server.RaftServer;
+import io.reactorraft.server.ServerVersion;
 import io.reactorraft.server.SettingText;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -185,7 +185,7 @@ public final class CommandLineInterface {
     private static void addStandardOptions(CommandLine command) {
         command.getCommandSpec()
                 .addMixin("standard", CommandSpec.forAnnotatedObject(new StandardOptions()))
-                .version("raft-server " + RaftServer.version());
+                .version("raft-server " + ServerVersion.text());
         command.getSubcommands().values().forEach(CommandLineInterface::addStandardOptions);
     }
 

@@ -1,9 +1,9 @@
 package io.reactorraft.server.cli;
 
 import io.reactorraft.server.HostPort;
-import io.reactorraft.server.RaftServer;
 import io.reactorraft.server.Server;
 import io.reactorraft.server.ServerConfig;
+import io.reactorraft.server.ServerVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -67,7 +67,7 @@ final class DemoCommand extends Subcommand implements Callable<Integer> {
 
     private int run(List<ServerConfig> configs, DemoFolder folder, Mono<Void> asked) {
         List<Server> servers = configs.stream()
-                .map(config -> new Server(config, RaftServer.version()))
+                .map(config -> new Server(config, ServerVersion.text()))
                 .toList();
         Mono<Integer> life = Flux.merge(servers.stream().map(Server::start).toList())
                 .collectList()

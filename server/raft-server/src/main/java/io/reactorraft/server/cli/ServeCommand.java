@@ -1,9 +1,9 @@
 package io.reactorraft.server.cli;
 
 import io.reactorraft.Ending;
-import io.reactorraft.server.RaftServer;
 import io.reactorraft.server.Server;
 import io.reactorraft.server.ServerConfig;
+import io.reactorraft.server.ServerVersion;
 import io.reactorraft.server.SettingText;
 import io.reactorraft.spi.RaftSchedulers;
 import java.util.Map;
@@ -79,7 +79,7 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
         StopGuard guard = StopGuard.start(asked::tryEmitEmpty, root.err);
         Signals.handle(guard::stop, () -> LOG.info("SIGHUP is ignored: SIGTERM stops this member"));
         MemberFile started = MemberFile.of(config.id(), config.clusterId(), config.initialCluster());
-        Server server = new Server(config, RaftServer.version());
+        Server server = new Server(config, ServerVersion.text());
         return guard.exitCode(run(server, () -> started.write(config.dataDir()), asked.asMono()));
     }
 

@@ -9,13 +9,15 @@ public final class InvalidRaftPropertyException extends RuntimeException {
     private final String property;
     private final String action;
 
-    InvalidRaftPropertyException(String property, String reason, String action, @Nullable Throwable cause) {
+    /** The reason says what is wrong, and the action says what to do. */
+    public InvalidRaftPropertyException(String property, String reason, String action, @Nullable Throwable cause) {
         super(property + ": " + reason, cause);
         this.property = property;
         this.action = action;
     }
 
-    static InvalidRaftPropertyException of(String property, String reason, String action) {
+    /** The same without a cause. */
+    public static InvalidRaftPropertyException of(String property, String reason, String action) {
         return new InvalidRaftPropertyException(property, reason, action, null);
     }
 

@@ -67,8 +67,7 @@ public class RaftAutoConfiguration {
 
     private static RaftNodeBuilder<?, ?> discovered(
             BeanFactory beans, Environment environment, ObjectProvider<StateMachine<?, ?>> stateMachine) {
-        return new DiscoveredNode(
-                        beans.getBean(DiscoveryProperties.class), environment, InvalidRaftPropertyException::of)
+        return new DiscoveredNode(beans.getBean(DiscoveryProperties.class), environment)
                 .builder(beans.getBeanProvider(Discovery.class).getIfAvailable(), stateMachine.getIfAvailable());
     }
 

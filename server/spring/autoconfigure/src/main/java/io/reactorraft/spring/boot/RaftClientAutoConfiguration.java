@@ -67,7 +67,7 @@ public class RaftClientAutoConfiguration {
                         "a client has no node, so nobody would replicate the state machine '" + machines[0] + "'",
                         "Keep that state in the shared map or in the servers' keys, or embed a node instead.");
             }
-            return new ClientAssembly(properties, environment, InvalidRaftPropertyException::of);
+            return new ClientAssembly(properties, environment);
         }
 
         /** {@link LastStop} closes it, not the container's guess at a method of that name. */

@@ -8,7 +8,6 @@ import io.reactorraft.spring.boot.internal.client.ClientMoves;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.Runner;
-import io.reactorraft.spring.boot.internal.jobs.JobSchedulingProcessor;
 import io.reactorraft.spring.boot.internal.jobs.LeaderGuards;
 import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.internal.jobs.RememberedJobs;
@@ -101,7 +100,7 @@ public class RaftJobsAutoConfiguration {
     static class MemoryConfiguration {
 
         /** Lazy, because only an application with {@code @EnableScheduling} and such a method needs it. */
-        @Bean(JobSchedulingProcessor.MEMORY)
+        @Bean(LeaderOnlyProcessor.MEMORY)
         @Lazy
         RememberedJobs raftRememberedJobs(
                 Coordination coordination,

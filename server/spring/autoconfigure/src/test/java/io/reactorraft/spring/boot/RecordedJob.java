@@ -3,7 +3,6 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Grant;
-import io.reactorraft.coordination.ShortSessions;
 import io.reactorraft.rsocket.RSocketTransport;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spring.LeaderOnly;
@@ -45,7 +44,7 @@ public class RecordedJob {
 
     @Bean
     Coordination shortSessions(RaftNode<?, ?> node) {
-        return ShortSessions.of(node, SESSION);
+        return Coordination.of(node, SESSION);
     }
 
     @Bean

@@ -2,9 +2,9 @@ package io.reactorraft.spring.boot.internal.client;
 
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.client.RaftClientBuilder;
+import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
-import io.reactorraft.spring.boot.internal.form.Refusals;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +23,10 @@ public final class ClientAssembly {
 
     private final ClientProperties properties;
     private final Environment environment;
-    private final Refusals refusals;
 
-    public ClientAssembly(ClientProperties properties, Environment environment, Refusals refusals) {
+    public ClientAssembly(ClientProperties properties, Environment environment) {
         this.properties = properties;
         this.environment = environment;
-        this.refusals = refusals;
     }
 
     public RaftClientBuilder builder() {
@@ -51,7 +49,8 @@ public final class ClientAssembly {
         try {
             return setter.get();
         } catch (IllegalArgumentException refused) {
-            throw refusals.of(property, String.valueOf(refused.getMessage()), "Correct " + property + ".");
+            throw InvalidRaftPropertyException.of(
+                    property, String.valueOf(refused.getMessage()), "Correct " + property + ".");
         }
     }
 
@@ -60,7 +59,7 @@ public final class ClientAssembly {
         String own = text(properties.namespace());
         String namespace = own != null ? own : text(environment.getProperty("spring.application.name"));
         if (namespace == null) {
-            throw refusals.of(
+            throw InvalidRaftPropertyException.of(
                     NAMESPACE,
                     "is not set, and neither is spring.application.name: the servers cannot tell this application from others",
                     "Set spring.application.name, or " + NAMESPACE + ", to the same name on all instances.");
@@ -75,7 +74,7 @@ public final class ClientAssembly {
                 .filter(property -> Exclusions.isSet(environment, property))
                 .toList();
         if (!wrong.isEmpty()) {
-            throw refusals.of(
+            throw InvalidRaftPropertyException.of(
                     wrong.get(0),
                     "is for an application with a node, but " + Form.SERVERS_PROPERTY + " makes this one a client",
                     "Remove " + String.join(" and ", wrong) + " to use the servers, or remove " + Form.SERVERS_PROPERTY
@@ -87,7 +86,8 @@ public final class ClientAssembly {
         String token = text(properties.client().token());
         String file = text(properties.client().tokenFile());
         if (token != null && file != null) {
-            throw refusals.of(TOKEN, "the token is given twice, here and by " + TOKEN_FILE, "Remove one of the two.");
+            throw InvalidRaftPropertyException.of(
+                    TOKEN, "the token is given twice, here and by " + TOKEN_FILE, "Remove one of the two.");
         }
         if (token != null) {
             checked(TOKEN, () -> builder.token(() -> token));

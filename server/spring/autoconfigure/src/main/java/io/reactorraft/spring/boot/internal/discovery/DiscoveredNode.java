@@ -6,9 +6,9 @@ import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.ReadinessConfig;
 import io.reactorraft.StateMachine;
 import io.reactorraft.spi.SettingRefusedException;
+import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
-import io.reactorraft.spring.boot.internal.form.Refusals;
 import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -29,12 +29,10 @@ public final class DiscoveredNode {
 
     private final DiscoveryProperties properties;
     private final Environment environment;
-    private final Refusals refusals;
 
-    public DiscoveredNode(DiscoveryProperties properties, Environment environment, Refusals refusals) {
+    public DiscoveredNode(DiscoveryProperties properties, Environment environment) {
         this.properties = properties;
         this.environment = environment;
-        this.refusals = refusals;
     }
 
     /** Takes the application's own discovery if there is one, and DNS otherwise. */
@@ -83,7 +81,7 @@ public final class DiscoveredNode {
         String[] wrong = Stream.concat(set, learner ? Stream.of("reactor-raft.learner") : Stream.empty())
                 .toArray(String[]::new);
         if (wrong.length > 0) {
-            throw refusals.of(
+            throw InvalidRaftPropertyException.of(
                     wrong[0],
                     "is for groups with fixed members, but " + chosenBy
                             + " chooses discovery, where the group gives out ids and votes by itself",
@@ -96,7 +94,7 @@ public final class DiscoveredNode {
     private Discovery dns() {
         int port = properties.port();
         if (port < 1 || port > MAX_PORT) {
-            throw refusals.of(
+            throw InvalidRaftPropertyException.of(
                     PREFIX + "port",
                     "a port is 1 to " + MAX_PORT + ", got " + port,
                     "Set " + PREFIX + "port alike on all instances, or remove it to use 7001.");
@@ -104,7 +102,7 @@ public final class DiscoveredNode {
         try {
             return Discovery.dns(String.valueOf(properties.name()), port);
         } catch (IllegalArgumentException refused) {
-            throw refusals.of(
+            throw InvalidRaftPropertyException.of(
                     Form.DISCOVERY_PROPERTY,
                     String.valueOf(refused.getMessage()),
                     "Set it to the name of the headless service alone. The port has the property " + PREFIX + "port.");
@@ -115,7 +113,7 @@ public final class DiscoveredNode {
         try {
             return setter.get();
         } catch (SettingRefusedException refused) {
-            throw refusals.of(
+            throw InvalidRaftPropertyException.of(
                     PREFIX + property,
                     refused.reason(),
                     "Change " + PREFIX + property + ", or remove it to use the default.");

@@ -22,8 +22,6 @@ import org.springframework.util.StringValueResolver;
  * {@link JobRegistrar} then makes a job of Spring's task.
  */
 public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostProcessor {
-    /** The name of the bean {@link RememberedJobs}, which is there if the group remembers jobs. */
-    public static final String MEMORY = "raftRememberedJobs";
 
     private static final Logger LOG = LoggerFactory.getLogger(JobSchedulingProcessor.class);
 
@@ -131,7 +129,7 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
 
     private boolean isRemembered(MarkedMethod marked, String beanName) {
         BeanFactory all = Objects.requireNonNull(beans);
-        if (!marked.annotation().remember() || !all.containsBean(MEMORY)) {
+        if (!marked.annotation().remember() || !all.containsBean(LeaderOnlyProcessor.MEMORY)) {
             return false;
         }
         boolean hasIdentity = (all.containsBean(beanName) && !all.isPrototype(beanName))

@@ -30,6 +30,9 @@ import org.springframework.util.ClassUtils;
  */
 public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements SmartInitializingSingleton {
+    /** The name of the bean {@code RememberedJobs}, which is there if the group remembers jobs. */
+    public static final String MEMORY = "raftRememberedJobs";
+
     private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyProcessor.class);
     private static final long serialVersionUID = 1;
     private static final boolean HAS_MOCKITO =
@@ -145,7 +148,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         boolean hasJobs = marked.stream().anyMatch(MarkedMethod::recurs);
         for (MarkedMethod each : marked) {
             String why = each.whyNotRemembered();
-            if (why == null && !all.containsBean(JobSchedulingProcessor.MEMORY)) {
+            if (why == null && !all.containsBean(MEMORY)) {
                 why = "the group remembers no jobs. Set reactor-raft.jobs.memory=true";
             }
             if (why != null && each.hasJobOptions() && (each.isMarkedItself() || each.recurs() || !hasJobs)) {

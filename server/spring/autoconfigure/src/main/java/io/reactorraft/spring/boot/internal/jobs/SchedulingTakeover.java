@@ -34,7 +34,7 @@ public final class SchedulingTakeover implements BeanDefinitionRegistryPostProce
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         for (String name : beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false)) {
-            if (beans.containsBean(JobSchedulingProcessor.MEMORY)
+            if (beans.containsBean(LeaderOnlyProcessor.MEMORY)
                     && !beans.isTypeMatch(name, JobSchedulingProcessor.class)) {
                 LOG.warn(
                         "The group remembers no job that the bean '{}' schedules, so a firing may be lost or run twice. Use"
