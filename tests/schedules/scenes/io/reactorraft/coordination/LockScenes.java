@@ -1,5 +1,12 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.coordination.internal.lock.BlockingLock;
+import io.reactorraft.coordination.internal.lock.ThreadHolds;
+import io.reactorraft.coordination.internal.replica.Group;
+import io.reactorraft.coordination.internal.replica.ReplicaBackend;
+import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.proto.Command;
@@ -116,7 +123,7 @@ public final class LockScenes {
         OneThread signals = new OneThread();
         Workers workers = new Workers(thread, signals, () -> 0);
         Duration sessionTime = Duration.ofSeconds(15);
-        Owner owner = new Owner(new ReplicaBackend(group, workers, sessionTime), workers, sessionTime, 10);
+        LockOwner owner = new LockOwner(new ReplicaBackend(group, workers, sessionTime), workers, sessionTime, 10);
         owner.start();
         ThreadHolds holds = new ThreadHolds(owner);
         AtomicInteger inside = new AtomicInteger();

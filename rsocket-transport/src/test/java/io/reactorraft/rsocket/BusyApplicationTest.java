@@ -2,6 +2,7 @@ package io.reactorraft.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.testkit.TransportNode;
 import java.io.IOException;

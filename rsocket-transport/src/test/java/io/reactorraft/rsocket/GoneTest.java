@@ -3,6 +3,7 @@ package io.reactorraft.rsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Member;
+import io.reactorraft.rsocket.fixtures.TcpProxy;
 import io.reactorraft.testkit.TransportNode;
 import java.time.Duration;
 import java.util.List;

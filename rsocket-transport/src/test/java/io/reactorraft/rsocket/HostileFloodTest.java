@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.reactorraft.harness.Campaigns;
 import io.reactorraft.proto.HelloReply.Verdict;
+import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;

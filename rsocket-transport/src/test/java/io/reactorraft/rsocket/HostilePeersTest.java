@@ -9,6 +9,7 @@ import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.rsocket.internal.frames.Batch;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
 import io.reactorraft.rsocket.internal.frames.Purpose;

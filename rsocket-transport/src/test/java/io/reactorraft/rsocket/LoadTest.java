@@ -8,6 +8,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.Metric;

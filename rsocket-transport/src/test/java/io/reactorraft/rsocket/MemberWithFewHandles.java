@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.testkit.TransportNode;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.ProbeReply;
+import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.rsocket.internal.network.Addresses;
 import io.reactorraft.rsocket.internal.network.Backoff;
 import io.reactorraft.rsocket.internal.network.HostPort;

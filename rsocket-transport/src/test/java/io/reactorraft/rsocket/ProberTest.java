@@ -3,6 +3,7 @@ package io.reactorraft.rsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Hello;
+import io.reactorraft.rsocket.fixtures.SocketPair;
 import io.reactorraft.rsocket.internal.network.Loops;
 import io.reactorraft.testkit.TransportNode;
 import io.rsocket.Payload;

@@ -2,6 +2,7 @@ package io.reactorraft.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.rsocket.fixtures.LogCapture;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;

@@ -2,6 +2,7 @@ package io.reactorraft.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.rsocket.fixtures.TcpProxy;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.TransportContract;

@@ -3,6 +3,8 @@ package io.reactorraft.rsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Member;
+import io.reactorraft.rsocket.fixtures.LogCapture;
+import io.reactorraft.rsocket.fixtures.TcpProxy;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.testkit.TransportNode;
 import java.time.Duration;

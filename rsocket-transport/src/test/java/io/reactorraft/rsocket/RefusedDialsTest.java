@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.channel.ChannelOption;
 import io.reactorraft.proto.Member;
+import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.spi.DialRefusedException;
 import io.reactorraft.spi.DialRefusedException.Kind;
 import io.reactorraft.spi.Transport;

@@ -7,6 +7,7 @@ import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.harness.Campaigns;
+import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.testkit.InMemorySnapshotStore;

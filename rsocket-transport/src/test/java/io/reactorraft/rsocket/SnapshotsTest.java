@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.rsocket.fixtures.TcpProxy;
 import io.reactorraft.rsocket.internal.frames.Chunk;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.testkit.TransportNode;

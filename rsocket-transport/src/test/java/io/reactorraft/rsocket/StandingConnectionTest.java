@@ -7,6 +7,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.reactorraft.proto.HelloReply.Verdict;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import io.reactorraft.rsocket.fixtures.TcpProxy;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.spi.Transport.Refusal;
 import io.reactorraft.testkit.RecordingReceiver;

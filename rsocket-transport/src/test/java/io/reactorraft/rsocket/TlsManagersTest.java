@@ -1,5 +1,6 @@
 package io.reactorraft.rsocket;
 
+import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.testkit.TransportNode;
 import java.io.IOException;
 import java.io.InputStream;

@@ -7,6 +7,8 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.reactorraft.proto.HelloReply.Verdict;
+import io.reactorraft.rsocket.fixtures.LogCapture;
+import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException.Kind;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.network.HostPort;

@@ -2,6 +2,8 @@ package io.reactorraft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.wal.fixtures.BeforeSync;
+import io.reactorraft.wal.fixtures.OtherJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.reactorraft.wal;
 import io.reactorraft.spi.DiskFullException;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.testkit.FullDiskContract;
+import io.reactorraft.wal.fixtures.FickleDisk;
 import org.junit.jupiter.api.DisplayName;
 
 @DisplayName("The log on Chronicle queues")

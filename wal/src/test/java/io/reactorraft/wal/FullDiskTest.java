@@ -7,6 +7,8 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.spi.DiskFullException;
 import io.reactorraft.spi.StartRefusedException.Kind;
+import io.reactorraft.wal.fixtures.FickleDisk;
+import io.reactorraft.wal.fixtures.OtherJvm;
 import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.nio.file.Path;

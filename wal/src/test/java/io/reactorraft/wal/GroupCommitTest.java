@@ -7,6 +7,8 @@ import io.reactorraft.core.LogView;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.wal.fixtures.GatedDisk;
+import io.reactorraft.wal.fixtures.Warnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException.Kind;
+import io.reactorraft.wal.fixtures.OtherJvm;
 import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import com.sun.management.ThreadMXBean;
 import io.reactorraft.proto.Entry;
+import io.reactorraft.wal.fixtures.Warnings;
 import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -2,6 +2,7 @@ package io.reactorraft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.wal.fixtures.BeforeSync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.reactorraft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.wal.fixtures.Warnings;
 import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.files.SpareHandles;
 import java.io.IOException;

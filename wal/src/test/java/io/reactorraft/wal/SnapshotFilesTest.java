@@ -10,6 +10,8 @@ import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
 import io.reactorraft.testkit.InMemoryDisk;
 import io.reactorraft.testkit.InMemoryLogStore;
+import io.reactorraft.wal.fixtures.BeforeSync;
+import io.reactorraft.wal.fixtures.GatedDisk;
 import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.snapshots.CheckedFile;
 import io.reactorraft.wal.internal.snapshots.NewerSnapshot;

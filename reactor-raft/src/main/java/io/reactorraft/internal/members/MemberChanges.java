@@ -5,7 +5,7 @@ import io.reactorraft.proto.MemberRequest;
 import reactor.core.publisher.MonoSink;
 
 /**
- * The leader's part in changes of the members: {@link MembershipChanges} for fixed members, and {@link SeatDealer} for a self-managing
+ * The leader's part in changes of the members: {@link MembershipChanges} for fixed members, and {@link VoterReconciler} for a self-managing
  * group.
  *
  * <p><b>Threads.</b> Loop only.

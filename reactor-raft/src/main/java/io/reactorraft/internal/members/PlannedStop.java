@@ -26,7 +26,7 @@ import reactor.core.publisher.Sinks;
  *                         a learner that keeps its locks; a leader first lets its work end, and hands over
  * </pre>
  *
- * <p>The node tells each leader of its stage ({@code LEAVE}) until the log has it. {@link SeatDealer} does the rest.
+ * <p>The node tells each leader of its stage ({@code LEAVE}) until the log has it. {@link VoterReconciler} does the rest.
  *
  * <p><b>Threads.</b> The public methods and {@link #giveUpVote} may be called from any thread; all else is on the loop.
  */

@@ -1,5 +1,10 @@
 package io.reactorraft.client;
 
+import io.reactorraft.client.internal.connection.ClientTls;
+import io.reactorraft.client.internal.connection.ClientToken;
+import io.reactorraft.client.internal.connection.Dialler;
+import io.reactorraft.client.internal.connection.Secrets;
+import io.reactorraft.client.internal.connection.ServerAddress;
 import io.reactorraft.coordination.RemoteCoordination;
 import io.reactorraft.rsocket.Reloaded;
 import io.reactorraft.rsocket.TlsManagers;

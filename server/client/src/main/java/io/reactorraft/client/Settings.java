@@ -1,5 +1,6 @@
 package io.reactorraft.client;
 
+import io.reactorraft.client.internal.connection.ServerAddress;
 import java.time.Duration;
 import java.util.List;
 

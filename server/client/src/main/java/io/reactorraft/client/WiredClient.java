@@ -1,6 +1,17 @@
 package io.reactorraft.client;
 
 import io.reactorraft.Codec;
+import io.reactorraft.client.internal.calls.Admission;
+import io.reactorraft.client.internal.calls.Calls;
+import io.reactorraft.client.internal.connection.Failure;
+import io.reactorraft.client.internal.connection.Network;
+import io.reactorraft.client.internal.coordination.Namespace;
+import io.reactorraft.client.internal.coordination.RemoteBackend;
+import io.reactorraft.client.internal.coordination.RemoteMaps;
+import io.reactorraft.client.internal.keys.RemoteKeys;
+import io.reactorraft.client.internal.keys.Writes;
+import io.reactorraft.client.internal.servers.ClusterView;
+import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.RemoteCoordination;
 import java.time.Duration;

@@ -3,6 +3,14 @@ package io.reactorraft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.client.internal.calls.Admission;
+import io.reactorraft.client.internal.calls.Calls;
+import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.client.internal.coordination.Namespace;
+import io.reactorraft.client.internal.coordination.RemoteBackend;
+import io.reactorraft.client.internal.coordination.RemoteMaps;
+import io.reactorraft.client.internal.keys.Writes;
+import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Batch;
 import io.reactorraft.coordination.proto.Command;

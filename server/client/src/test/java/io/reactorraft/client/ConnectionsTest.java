@@ -8,6 +8,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.reactorraft.Codec;
+import io.reactorraft.client.internal.connection.HostNames;
+import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.client.internal.servers.Connections;
+import io.reactorraft.client.internal.servers.ServerSelector;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -48,10 +52,10 @@ class ConnectionsTest {
         RaftClient client = cluster.client("s1:1", "s2:1", "s3:1");
         CompletableFuture<Void> ready = client.ready().toFuture();
 
-        cluster.pass(Search.STAGGER.multipliedBy(2));
+        cluster.pass(ServerSelector.STAGGER.multipliedBy(2));
 
         assertThat(ready).isCompleted();
-        cluster.pass(Search.GREETING_TIMEOUT);
+        cluster.pass(ServerSelector.GREETING_TIMEOUT);
         assertThat(cluster.servers())
                 .map(ScriptedCluster.Server::openConnections)
                 .containsExactly(0L, 0L, 1L);

@@ -2,6 +2,11 @@ package io.reactorraft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.client.internal.connection.Connection;
+import io.reactorraft.client.internal.connection.Document;
+import io.reactorraft.client.internal.connection.Failure;
+import io.reactorraft.client.internal.connection.Network;
+import io.reactorraft.client.internal.connection.ServerAddress;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.exceptions.ApplicationErrorException;
@@ -34,7 +39,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Servers in virtual time, whose answers a test scripts. The server {@code s1} listens at {@code s1:1}, and so on. */
-final class ScriptedCluster implements Network {
+public final class ScriptedCluster implements Network {
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final Map<String, Server> servers = new TreeMap<>();
     private final Map<String, Function<Sent, Flux<String>>> routes = new HashMap<>();
@@ -51,16 +56,16 @@ final class ScriptedCluster implements Network {
     final Map<String, String> moves = new HashMap<>();
 
     /** A request that has reached a server. */
-    record Sent(String server, String route, Document data) {}
+    public record Sent(String server, String route, Document data) {}
 
     /** One server. It tells the addresses of all servers. */
-    final class Server {
+    public final class Server {
         private final String id;
         private final List<Socket> sockets = new ArrayList<>();
         String clusterId = "test";
-        String moreFields = "'history':'a1',";
+        public String moreFields = "'history':'a1',";
         long term = 5;
-        boolean isDown;
+        public boolean isDown;
         boolean hangs;
         boolean isCutOff;
         boolean isEarlierRelease;
@@ -74,7 +79,7 @@ final class ScriptedCluster implements Network {
             breakConnections();
         }
 
-        void breakConnections() {
+        public void breakConnections() {
             List.copyOf(sockets).forEach(Socket::dispose);
         }
 
@@ -162,7 +167,7 @@ final class ScriptedCluster implements Network {
         }
     }
 
-    ScriptedCluster() {
+    public ScriptedCluster() {
         Stream.of("s1", "s2", "s3").forEach(id -> servers.put(id, new Server(id)));
         on("writer.open", request -> Flux.just("{'writer':%d,'window':4}".formatted(++writers)));
         on("writer.close", request -> Flux.just("{}"));
@@ -189,19 +194,19 @@ final class ScriptedCluster implements Network {
     }
 
     /** Gives each request the next of these answers, and the last from then on. */
-    void on(String route, List<Flux<String>> answers) {
+    public void on(String route, List<Flux<String>> answers) {
         on(route, request -> answers.get(Math.min(sent(route).size(), answers.size()) - 1));
     }
 
-    List<Sent> sent(String route) {
+    public List<Sent> sent(String route) {
         return sent.stream().filter(each -> each.route.equals(route)).toList();
     }
 
-    Server server(String id) {
+    public Server server(String id) {
         return Objects.requireNonNull(servers.get(id));
     }
 
-    Collection<Server> servers() {
+    public Collection<Server> servers() {
         return servers.values();
     }
 
@@ -209,11 +214,11 @@ final class ScriptedCluster implements Network {
         leader = id;
     }
 
-    RaftClient client(String... addresses) {
+    public RaftClient client(String... addresses) {
         return new WiredClient(this, RaftClient.builder(addresses).settings());
     }
 
-    void pass(Duration duration) {
+    public void pass(Duration duration) {
         time.advanceTimeBy(duration);
     }
 
@@ -266,7 +271,7 @@ final class ScriptedCluster implements Network {
     }
 
     /** With what the call has failed by now. */
-    static Throwable failure(CompletableFuture<?> call) {
+    public static Throwable failure(CompletableFuture<?> call) {
         assertThat(call).isCompletedExceptionally();
         return call.handle((done, failed) -> failed).join();
     }

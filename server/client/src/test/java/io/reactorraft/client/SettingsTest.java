@@ -3,6 +3,8 @@ package io.reactorraft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.client.internal.connection.ClientToken;
+import io.reactorraft.client.internal.connection.ServerAddress;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

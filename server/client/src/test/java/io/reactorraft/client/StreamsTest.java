@@ -6,6 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
+import io.reactorraft.client.internal.calls.Admission;
+import io.reactorraft.client.internal.calls.Calls;
+import io.reactorraft.client.internal.connection.ServerAddress;
+import io.reactorraft.client.internal.coordination.Namespace;
+import io.reactorraft.client.internal.coordination.RemoteMaps;
+import io.reactorraft.client.internal.keys.Writes;
+import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.store.SortedTree;
 import java.time.Duration;

@@ -7,6 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
+import io.reactorraft.client.internal.calls.Call;
+import io.reactorraft.client.internal.calls.Calls;
+import io.reactorraft.client.internal.connection.Failure;
+import io.reactorraft.client.internal.coordination.RemoteBackend;
+import io.reactorraft.client.internal.keys.Writes;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Free;
 import io.reactorraft.coordination.proto.JobCommand;

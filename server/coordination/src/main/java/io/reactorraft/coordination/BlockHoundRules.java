@@ -1,5 +1,6 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.coordination.internal.threads.CancelThreads;
 import reactor.blockhound.BlockHound;
 import reactor.blockhound.integration.BlockHoundIntegration;
 

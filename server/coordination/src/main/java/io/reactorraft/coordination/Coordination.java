@@ -3,6 +3,8 @@ package io.reactorraft.coordination;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Function;

@@ -1,5 +1,6 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.coordination.internal.rules.Limits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

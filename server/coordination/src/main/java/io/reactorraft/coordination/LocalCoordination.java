@@ -4,6 +4,21 @@ import io.reactorraft.Codec;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.backend.OnBackend;
+import io.reactorraft.coordination.internal.job.JobSpec;
+import io.reactorraft.coordination.internal.job.Jobs;
+import io.reactorraft.coordination.internal.lock.Leaderships;
+import io.reactorraft.coordination.internal.lock.LocalElection;
+import io.reactorraft.coordination.internal.lock.LocalLock;
+import io.reactorraft.coordination.internal.lock.ThreadHolds;
+import io.reactorraft.coordination.internal.map.LocalMap;
+import io.reactorraft.coordination.internal.map.UpdateQueues;
+import io.reactorraft.coordination.internal.replica.Group;
+import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.replica.ReplicaBackend;
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.state.Queries;
+import io.reactorraft.coordination.internal.threads.Workers;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,7 +34,7 @@ final class LocalCoordination implements Coordination, OnBackend {
 
     private final Backend backend;
     private final Workers workers;
-    private final Owner owner;
+    private final LockOwner owner;
     private final ThreadHolds threads;
     private final Leaderships leaderships;
     private final UpdateQueues updates;
@@ -33,7 +48,7 @@ final class LocalCoordination implements Coordination, OnBackend {
     LocalCoordination(Backend backend, Workers workers, Duration sessionTime) {
         this.backend = backend;
         this.workers = workers;
-        this.owner = new Owner(backend, workers, sessionTime, Owner.MAX_CLAIMS);
+        this.owner = new LockOwner(backend, workers, sessionTime, LockOwner.MAX_CLAIMS);
         this.threads = new ThreadHolds(owner);
         this.leaderships = new Leaderships(owner, workers);
         this.updates = new UpdateQueues(workers.signals(), UpdateQueues.MAX_UPDATES);

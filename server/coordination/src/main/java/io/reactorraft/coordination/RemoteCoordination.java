@@ -1,6 +1,10 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.threads.CallbackThreads;
+import io.reactorraft.coordination.internal.threads.CancelThreads;
+import io.reactorraft.coordination.internal.threads.Workers;
 import java.time.Duration;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;

@@ -2,6 +2,7 @@ package io.reactorraft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.harness.Campaigns;

@@ -2,6 +2,8 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.replica.Group;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.util.function.Function;
@@ -11,7 +13,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** The way of one process to the group, which a test can cut. */
-final class FaultyGroup implements Group {
+public final class FaultyGroup implements Group {
     private final String id;
     private final Group group;
     private volatile boolean cut;
@@ -25,7 +27,7 @@ final class FaultyGroup implements Group {
     }
 
     /** From now on the group hears nothing of this process. */
-    void cut() {
+    public void cut() {
         cut = true;
     }
 
@@ -39,7 +41,7 @@ final class FaultyGroup implements Group {
     }
 
     /** What the node does before it stops. */
-    Mono<Void> lastWork() {
+    public Mono<Void> lastWork() {
         return Mono.defer(lastWork);
     }
 
@@ -54,7 +56,7 @@ final class FaultyGroup implements Group {
         halted = true;
     }
 
-    void mend() {
+    public void mend() {
         cut = false;
         halted = false;
     }

@@ -1,10 +1,11 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.coordination.internal.replica.Group;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
 /** A node that is ready at once, never leads and never ends. A test says how it answers. */
-abstract class FollowingGroup implements Group {
+public abstract class FollowingGroup implements Group {
 
     @Override
     public String id() {

@@ -1,6 +1,7 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.coordination.ModelGroup.Program;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Kind;
 import java.nio.ByteBuffer;
 import java.time.Duration;

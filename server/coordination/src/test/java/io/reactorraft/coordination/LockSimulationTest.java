@@ -3,6 +3,8 @@ package io.reactorraft.coordination;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.coordination.ModelGroup.Program;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.state.PlantedFault;
 import io.reactorraft.harness.Campaigns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,7 @@ package io.reactorraft.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.threads.Workers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

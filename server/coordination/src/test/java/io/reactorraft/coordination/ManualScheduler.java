@@ -7,7 +7,7 @@ import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 
 /** The threads of a simulated process, which run only when the test lets them. On one thread. */
-final class ManualScheduler implements Scheduler {
+public final class ManualScheduler implements Scheduler {
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private long now;
     private long count;
@@ -20,7 +20,7 @@ final class ManualScheduler implements Scheduler {
     }
 
     /** Runs all that is due by then, in its order. Threads that stood still find that much time has passed at once. */
-    void runUntil(long nanos) {
+    public void runUntil(long nanos) {
         now = nanos;
         while (nextAt() <= nanos) {
             Task next = tasks.remove();
@@ -31,12 +31,12 @@ final class ManualScheduler implements Scheduler {
     }
 
     /** Sets the clock and runs nothing, so that tasks from other threads count from the right time. */
-    void setTime(long nanos) {
+    public void setTime(long nanos) {
         now = nanos;
     }
 
     /** When something is to run next; {@link Long#MAX_VALUE}: never. */
-    long nextAt() {
+    public long nextAt() {
         Task next = tasks.peek();
         return next == null ? Long.MAX_VALUE : next.at;
     }

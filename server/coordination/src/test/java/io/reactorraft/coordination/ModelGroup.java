@@ -2,6 +2,10 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.rules.Rules;
+import io.reactorraft.coordination.internal.state.Commands;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.state.QueueModel;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.nio.ByteBuffer;
@@ -22,11 +26,11 @@ import reactor.core.publisher.Sinks;
  * A group as its members see it, without an engine: one log, and what can happen on the way to it. Messages come late, twice or never, and
  * leaders change. Each member applies the log to a state of its own, when it gets to it. A seed gives one run, on one thread.
  */
-final class ModelGroup {
+public final class ModelGroup {
     /** Without an answer, nobody waits for longer. */
     static final Duration REQUEST_TIMEOUT = Duration.ofMillis(800);
 
-    static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
+    public static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
     private final ManualScheduler time = new ManualScheduler();
     private final SplittableRandom random;
@@ -51,27 +55,27 @@ final class ModelGroup {
     private boolean isDeserted;
 
     /** What each member does with a command. */
-    interface Program {
+    public interface Program {
         Result apply(CoordinationState state, Committed<Command> entry);
     }
 
     /** @param longestDelay of a message */
-    ModelGroup(SplittableRandom random, Program program, Duration longestDelay) {
+    public ModelGroup(SplittableRandom random, Program program, Duration longestDelay) {
         this.random = random;
         this.program = program;
         this.longestDelay = longestDelay;
     }
 
-    ManualScheduler time() {
+    public ManualScheduler time() {
         return time;
     }
 
-    long now() {
+    public long now() {
         return time.now(TimeUnit.NANOSECONDS);
     }
 
     /** A new member, which loads a snapshot. */
-    ModelMember join(String id) {
+    public ModelMember join(String id) {
         ModelMember member = new ModelMember(id, this);
         members.add(member);
         if (isDeserted) {
@@ -90,7 +94,7 @@ final class ModelGroup {
     }
 
     /** From now on nothing goes wrong any more. */
-    void calmDown() {
+    public void calmDown() {
         isCalm = true;
         clockError = 0;
     }
@@ -103,54 +107,54 @@ final class ModelGroup {
     }
 
     /** Of the rules in force. It rises once the leader wants that. */
-    int version() {
+    public int version() {
         return version;
     }
 
-    void allMembersKnow(int latestVersion) {
+    public void allMembersKnow(int latestVersion) {
         knownVersion = latestVersion;
     }
 
     /** The time of the log is ahead until {@link #setTimeBack}. */
-    void runAhead(Duration by) {
+    public void runAhead(Duration by) {
         aheadMillis = by.toMillis();
     }
 
-    boolean hadWrongClocks() {
+    public boolean hadWrongClocks() {
         return hadWrongClocks;
     }
 
-    boolean isAhead() {
+    public boolean isAhead() {
         return aheadMillis > 0;
     }
 
-    void setTimeBack() {
+    public void setTimeBack() {
         aheadMillis = 0;
         logMillis = 0;
         setbacks.add(log.size() + 1L);
         append(Commands.beat(0));
     }
 
-    void electNobodyFor(Duration wait) {
+    public void electNobodyFor(Duration wait) {
         electsFrom = now() + wait.toNanos();
         loseLeader();
     }
 
     /** The group manages itself, and its members know that no other group runs from now on. */
-    void beginGap() {
+    public void beginGap() {
         gapBegan = now();
     }
 
-    Optional<Duration> onlyGroupFor() {
+    public Optional<Duration> onlyGroupFor() {
         return Optional.ofNullable(gapBegan).map(began -> Duration.ofNanos(now() - began));
     }
 
-    List<Committed<Command>> log() {
+    public List<Committed<Command>> log() {
         return log;
     }
 
     /** That of a member that has applied the whole log. */
-    CoordinationState newest() {
+    public CoordinationState newest() {
         return newest;
     }
 
@@ -163,7 +167,7 @@ final class ModelGroup {
     }
 
     /** There is no leader for a while. */
-    void loseLeader() {
+    public void loseLeader() {
         leader = null;
         term++;
         after(Duration.ofMillis(random.nextInt(50, 600)), this::elect);
@@ -199,7 +203,7 @@ final class ModelGroup {
     }
 
     /** The same, and the log's time is that of the next leader's clock, which may be behind that of the lost entries. */
-    void beginAnewByTheClock(List<ByteBuffer> backup) {
+    public void beginAnewByTheClock(List<ByteBuffer> backup) {
         beginAnew(backup);
         logMillis = 0;
     }
@@ -256,7 +260,7 @@ final class ModelGroup {
         return random.nextInt(onceIn) == 0;
     }
 
-    void after(Duration delay, Runnable event) {
+    public void after(Duration delay, Runnable event) {
         time.schedule(event, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

@@ -2,6 +2,8 @@ package io.reactorraft.coordination;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.replica.Group;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
@@ -15,7 +17,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** A member of a {@link ModelGroup}, from its start until its end. */
-final class ModelMember implements Group {
+public final class ModelMember implements Group {
     /** A member that is further behind loads a snapshot. */
     private static final int LONGEST_GAP = 50;
 
@@ -51,24 +53,24 @@ final class ModelMember implements Group {
         return !isCut && !standsStill && !isGone;
     }
 
-    boolean isGone() {
+    public boolean isGone() {
         return isGone;
     }
 
-    boolean hasAppliedAll() {
+    public boolean hasAppliedAll() {
         return applied == group.log().size();
     }
 
-    CoordinationState state() {
+    public CoordinationState state() {
         return state;
     }
 
-    void cut(boolean cut) {
+    public void cut(boolean cut) {
         isCut = cut;
         changeTouch();
     }
 
-    void standStill(boolean still) {
+    public void standStill(boolean still) {
         standsStill = still;
         changeTouch();
     }
@@ -84,13 +86,13 @@ final class ModelMember implements Group {
     }
 
     /** Dies at once. */
-    void crash() {
+    public void crash() {
         isGone = true;
         group.leave(this);
     }
 
     /** Stops in an orderly way. */
-    void stop(Runnable then) {
+    public void stop(Runnable then) {
         lastWork.get()
                 .timeout(Duration.ofSeconds(1), Mono.empty(), group.time())
                 .onErrorComplete()

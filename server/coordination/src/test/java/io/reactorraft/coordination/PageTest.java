@@ -1,11 +1,14 @@
 package io.reactorraft.coordination;
 
-import static io.reactorraft.coordination.WaitsTest.failure;
+import static io.reactorraft.coordination.internal.session.WaitsTest.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.PageScope.Receipt;
+import io.reactorraft.coordination.internal.state.Commands;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.state.LockTable;
 import io.reactorraft.coordination.proto.Kind;
 import java.io.IOException;
 import java.net.URLClassLoader;
@@ -184,7 +187,7 @@ class PageTest {
     }
 
     private static long fence(CoordinationState state) {
-        HeldNames.Holding held = state.names(Kind.LOCK).get("stock");
+        LockTable.Holding held = state.names(Kind.LOCK).get("stock");
         return held == null ? 0 : held.fence();
     }
 

@@ -3,6 +3,8 @@ package io.reactorraft.coordination;
 import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.internal.replica.Group;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.util.function.Function;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.replica.Group;
+import io.reactorraft.coordination.internal.threads.Workers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;

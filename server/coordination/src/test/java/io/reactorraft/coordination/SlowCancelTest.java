@@ -2,6 +2,7 @@ package io.reactorraft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.coordination.internal.threads.CancelThreads;
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,9 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.threads.CancelThreads;
+import io.reactorraft.coordination.internal.threads.Workers;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -7,7 +11,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** One instance of an application, whose clock the test moves. */
-final class TestProcess {
+public final class TestProcess {
     private static final Duration STEP = Duration.ofSeconds(1);
 
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
@@ -16,7 +20,7 @@ final class TestProcess {
     private final FaultyGroup group;
     private final Coordination coordination;
 
-    TestProcess(String id, TestCoordination around) {
+    public TestProcess(String id, TestCoordination around) {
         this.around = around;
         this.group = around.group(id);
         Workers workers = new Workers(
@@ -28,22 +32,22 @@ final class TestProcess {
         around.await(state -> state.instances().contains(id));
     }
 
-    Coordination coordination() {
+    public Coordination coordination() {
         return coordination;
     }
 
     /** The way to the group. */
-    FaultyGroup group() {
+    public FaultyGroup group() {
         return group;
     }
 
     /** The clock has gone on, and no timer has fired yet. */
-    void standStill(Duration duration) {
+    public void standStill(Duration duration) {
         stoodStill.addAndGet(duration.toNanos());
     }
 
     /** Lets time pass here, so slowly that the group can answer. */
-    void pass(Duration duration) {
+    public void pass(Duration duration) {
         for (Duration left = duration; !left.isNegative() && !left.isZero(); left = left.minus(STEP)) {
             time.advanceTimeBy(left.compareTo(STEP) < 0 ? left : STEP);
             around.look(CoordinationState::instances);

@@ -3,6 +3,14 @@ package io.reactorraft.coordination;
 import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.replica.Group;
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.rules.Rules;
+import io.reactorraft.coordination.internal.session.AcquireTimeout;
+import io.reactorraft.coordination.internal.session.LockClaim;
+import io.reactorraft.coordination.internal.state.Commands;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Result;
@@ -20,11 +28,11 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** One member in virtual time, whose outages and lag a test scripts. On one thread. */
-final class VirtualGroup implements Group {
+public final class VirtualGroup implements Group {
     /** How long a request waits in an outage until it fails. */
-    static final Duration TIME_TO_FAIL = Duration.ofSeconds(2);
+    public static final Duration TIME_TO_FAIL = Duration.ofSeconds(2);
 
-    static final Duration COMMIT = Duration.ofMillis(10);
+    public static final Duration COMMIT = Duration.ofMillis(10);
 
     private final ManualScheduler time = new ManualScheduler();
     private final ManualScheduler cancels = new ManualScheduler();
@@ -41,98 +49,98 @@ final class VirtualGroup implements Group {
     private int applied;
     private int localReads;
 
-    Workers workers() {
+    public Workers workers() {
         return workers;
     }
 
     /** A process on this member, before the member has caught up. */
-    Coordination process() {
+    public Coordination process() {
         return new LocalCoordination(this, workers, Limits.DEFAULT_SESSION_TIME).start();
     }
 
     /** A process that has its session. */
-    Coordination runningProcess() {
+    public Coordination runningProcess() {
         Coordination process = process();
         becomeReady();
         pass(Duration.ofMillis(100));
         return process;
     }
 
-    void becomeReady() {
+    public void becomeReady() {
         ready.tryEmitEmpty();
     }
 
-    void loseMajority() {
+    public void loseMajority() {
         failWith(new RaftException.NotLeader("no leader is known", null));
     }
 
     /** Requests from now on fail with this, after {@link #TIME_TO_FAIL}. */
-    void failWith(RaftException why) {
+    public void failWith(RaftException why) {
         outage = why;
     }
 
-    void mend() {
+    public void mend() {
         outage = null;
     }
 
     /** Whether the leader answers proposals while this replica applies nothing. */
-    void lag(boolean on) {
+    public void lag(boolean on) {
         lags = on;
         catchUp();
     }
 
     /** Whether work that has lost its name is still being cancelled. */
-    void slowCancels(boolean slow) {
+    public void slowCancels(boolean slow) {
         cancelsAreSlow = slow;
     }
 
-    Mono<Void> lastWork() {
+    public Mono<Void> lastWork() {
         return Mono.defer(lastWork);
     }
 
     /** The node gives its group up. Completes when the node may search for the next group. */
-    Mono<Void> endMembership() {
+    public Mono<Void> endMembership() {
         loseMajority();
         return Mono.defer(cancelWork);
     }
 
     /** The next group begins from the state of this member. */
-    void beginAnew() {
+    public void beginAnew() {
         newest.begunAnew(Rules.LATEST_VERSION);
         replica.begunAnew(Rules.LATEST_VERSION);
         mend();
     }
 
     /** The state of the leader. */
-    CoordinationState newest() {
+    public CoordinationState newest() {
         return newest;
     }
 
     /** Locks that are held or waited for. */
-    int requests() {
+    public int requests() {
         return newest.names(Kind.LOCK).requests();
     }
 
-    int entries() {
+    public int entries() {
         return log.size();
     }
 
-    int localReads() {
+    public int localReads() {
         return localReads;
     }
 
-    List<ByteBuffer> snapshot() {
+    public List<ByteBuffer> snapshot() {
         return newest.snapshot().collectList().blockOptional().orElseThrow();
     }
 
     /** This replica loads a snapshot, and applies nothing more. */
-    void load(List<ByteBuffer> snapshot) {
+    public void load(List<ByteBuffer> snapshot) {
         lags = true;
         replica.restore(Flux.fromIterable(snapshot)).block();
     }
 
     /** Commits at once, as another member would. */
-    Result commit(Command command) {
+    public Result commit(Command command) {
         Committed<Command> entry = new Committed<>(1, log.size() + 1, Instant.EPOCH, Rules.LATEST_VERSION, command);
         Result result = newest.apply(entry);
         log.add(entry);
@@ -141,9 +149,9 @@ final class VirtualGroup implements Group {
     }
 
     /** Another instance takes the lock. Answers its session. */
-    long takeElsewhere(String name) {
+    public long takeElsewhere(String name) {
         long session = commit(Commands.open("other", Limits.MAX_SESSION_MILLIS)).getNumber();
-        Claim claim = new Claim(Kind.LOCK, name, Patience.UNLIMITED, null);
+        LockClaim claim = new LockClaim(Kind.LOCK, name, AcquireTimeout.UNLIMITED, null);
         claim.count(1);
         commit(claim.acquire(session));
         return session;
@@ -155,7 +163,7 @@ final class VirtualGroup implements Group {
         }
     }
 
-    void pass(Duration duration) {
+    public void pass(Duration duration) {
         long end = time.now(TimeUnit.NANOSECONDS) + duration.toNanos();
         runCancels();
         while (time.nextAt() <= end) {

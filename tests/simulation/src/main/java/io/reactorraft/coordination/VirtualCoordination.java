@@ -1,6 +1,9 @@
 package io.reactorraft.coordination;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.testkit.SimulatedProcess;
 
 /** The real coordination, on the threads and the clock of a simulated process. */

@@ -1,5 +1,6 @@
 package io.reactorraft.testkit;
 
+import io.reactorraft.testkit.internal.world.Dice;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -6,6 +6,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
+import io.reactorraft.testkit.internal.cluster.WrappedNode;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,12 @@
 package io.reactorraft.testkit;
 
 import io.reactorraft.proto.ConfState;
+import io.reactorraft.testkit.internal.cores.CoreGroup;
+import io.reactorraft.testkit.internal.cores.CoreNode;
+import io.reactorraft.testkit.internal.cores.CoreStanding;
+import io.reactorraft.testkit.internal.faults.PhasedFaults;
+import io.reactorraft.testkit.internal.faults.UniformFaults;
+import io.reactorraft.testkit.internal.world.Outcomes;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -4,6 +4,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.testkit.SimulatedHost.SnapshotFault;
+import io.reactorraft.testkit.internal.world.Dice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

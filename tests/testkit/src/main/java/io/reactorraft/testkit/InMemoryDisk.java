@@ -124,7 +124,7 @@ public final class InMemoryDisk {
     }
 
     /** A disk with the same snapshots, and without logs. */
-    synchronized InMemoryDisk copyOfSnapshots() {
+    public synchronized InMemoryDisk copyOfSnapshots() {
         InMemoryDisk copy = new InMemoryDisk();
         snapshots.forEach((path, each) -> copy.snapshots.put(path, new HashMap<>(each)));
         return copy;

@@ -1,6 +1,10 @@
 package io.reactorraft.testkit;
 
 import io.reactorraft.StateMachine;
+import io.reactorraft.testkit.internal.cluster.Plan;
+import io.reactorraft.testkit.internal.cluster.SimulatedGroup;
+import io.reactorraft.testkit.internal.world.Dice;
+import io.reactorraft.testkit.internal.world.Weather;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

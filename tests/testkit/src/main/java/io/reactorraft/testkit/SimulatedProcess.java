@@ -1,6 +1,10 @@
 package io.reactorraft.testkit;
 
 import io.reactorraft.spi.Transport;
+import io.reactorraft.testkit.internal.world.Dice;
+import io.reactorraft.testkit.internal.world.Incarnation;
+import io.reactorraft.testkit.internal.world.VirtualScheduler;
+import io.reactorraft.testkit.internal.world.VirtualTime;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;

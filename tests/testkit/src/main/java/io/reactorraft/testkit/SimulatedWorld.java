@@ -1,6 +1,15 @@
 package io.reactorraft.testkit;
 
 import io.reactorraft.proto.ConfState;
+import io.reactorraft.testkit.internal.cluster.SimulatedGroup;
+import io.reactorraft.testkit.internal.world.Dice;
+import io.reactorraft.testkit.internal.world.DurableLog;
+import io.reactorraft.testkit.internal.world.Safety;
+import io.reactorraft.testkit.internal.world.SimulatedDisk;
+import io.reactorraft.testkit.internal.world.SimulatedNetwork;
+import io.reactorraft.testkit.internal.world.Story;
+import io.reactorraft.testkit.internal.world.VirtualTime;
+import io.reactorraft.testkit.internal.world.Weather;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

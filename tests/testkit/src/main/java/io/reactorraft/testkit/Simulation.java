@@ -2,6 +2,7 @@ package io.reactorraft.testkit;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
+import io.reactorraft.testkit.internal.cluster.SimulatedGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -2,6 +2,7 @@ package io.reactorraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.testkit.internal.cores.CoreGroup;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -9,6 +9,8 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.harness.Campaigns;
+import io.reactorraft.testkit.internal.cluster.Plan;
+import io.reactorraft.testkit.internal.cluster.SimulatedGroup;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
+import io.reactorraft.testkit.internal.cluster.WrappedNode;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;

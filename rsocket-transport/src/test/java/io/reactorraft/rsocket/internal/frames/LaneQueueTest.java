@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.proto.Message;
-import io.reactorraft.rsocket.SocketPair;
+import io.reactorraft.rsocket.fixtures.SocketPair;
 import io.rsocket.Payload;
 import io.rsocket.frame.FrameHeaderCodec;
 import java.nio.ByteBuffer;

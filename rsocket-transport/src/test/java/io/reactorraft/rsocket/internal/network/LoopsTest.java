@@ -3,7 +3,7 @@ package io.reactorraft.rsocket.internal.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.rsocket.NothingIsLeftTest;
-import io.reactorraft.rsocket.SocketPair;
+import io.reactorraft.rsocket.fixtures.SocketPair;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.reactorraft.coordination.serving;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
-import io.reactorraft.coordination.Limits;
 import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.proto.Command;
 import java.time.Duration;
 import java.util.List;

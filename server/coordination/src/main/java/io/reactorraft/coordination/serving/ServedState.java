@@ -2,10 +2,9 @@ package io.reactorraft.coordination.serving;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
-import io.reactorraft.coordination.CoordinationState;
-import io.reactorraft.coordination.GroupSessions;
-import io.reactorraft.coordination.PartGroup;
-import io.reactorraft.coordination.Workers;
+import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 

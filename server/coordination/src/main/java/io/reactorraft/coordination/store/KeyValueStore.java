@@ -39,7 +39,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     private static final Codec<Result> RESULTS = codec(Result.parser());
 
     private final Contents contents = new Contents();
-    private final Retries retries = new Retries();
+    private final IdempotencyTable retries = new IdempotencyTable();
     private final Writers writers = new Writers();
     private final Hashes hashes = new Hashes();
     private final LongSupplier hashOfParts;

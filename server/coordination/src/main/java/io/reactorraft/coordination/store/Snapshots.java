@@ -122,7 +122,7 @@ final class Snapshots {
      */
     static final class Loader {
         private final Contents contents;
-        private final Retries retries;
+        private final IdempotencyTable retries;
         private final Writers writers;
         private @Nullable SnapshotHeader header;
         private SortedTree oldest = SortedTree.empty();
@@ -131,7 +131,7 @@ final class Snapshots {
         private byte[] lastKey = new byte[0];
 
         /** Loads into these, which are empty. */
-        Loader(Contents contents, Retries retries, Writers writers) {
+        Loader(Contents contents, IdempotencyTable retries, Writers writers) {
             this.contents = contents;
             this.retries = retries;
             this.writers = writers;

@@ -73,7 +73,7 @@ final class Writers {
         if (number - writer.settled > Commands.WRITER_WINDOW) {
             return refused(Outcome.NUMBER_AHEAD);
         }
-        long fingerprint = Retries.fingerprint(numbered.getChange());
+        long fingerprint = IdempotencyTable.fingerprint(numbered.getChange());
         NumberedResult known = writer.results.get(number);
         if (known != null) {
             return known.getFingerprint() == fingerprint ? known.getResult() : refused(Outcome.NUMBER_REUSED);
@@ -148,8 +148,8 @@ final class Writers {
         for (Map.Entry<Long, Writer> each : writers.entrySet()) {
             Writer writer = each.getValue();
             digest.add(each.getKey()).add(writer.settled).add(writer.results.size());
-            writer.results.forEach(
-                    (number, known) -> Retries.add(digest.add(number).add(known.getFingerprint()), known.getResult()));
+            writer.results.forEach((number, known) ->
+                    IdempotencyTable.add(digest.add(number).add(known.getFingerprint()), known.getResult()));
         }
         return digest.value();
     }

@@ -2,9 +2,9 @@ package io.reactorraft.server.access;
 
 import io.reactorraft.rsocket.QuietLog;
 import io.reactorraft.rsocket.Reloaded;
-import io.reactorraft.server.SettingText;
 import io.reactorraft.server.access.SecurityFiles.Waiver;
 import io.reactorraft.server.metrics.SecurityMeters;
+import io.reactorraft.server.text.SettingText;
 import io.reactorraft.spi.StartRefusedException;
 import java.io.IOException;
 import java.net.SocketAddress;

@@ -1,6 +1,6 @@
 package io.reactorraft.server.access;
 
-import io.reactorraft.server.EnumNames;
+import io.reactorraft.server.text.EnumNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -2,10 +2,10 @@ package io.reactorraft.server.access;
 
 import io.netty.channel.Channel;
 import io.reactorraft.rsocket.TlsFailure;
-import io.reactorraft.server.EnumNames;
-import io.reactorraft.server.SettingText;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
+import io.reactorraft.server.text.EnumNames;
+import io.reactorraft.server.text.SettingText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

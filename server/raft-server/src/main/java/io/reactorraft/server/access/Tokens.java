@@ -1,8 +1,8 @@
 package io.reactorraft.server.access;
 
-import io.reactorraft.server.EnumNames;
-import io.reactorraft.server.SavedText;
-import io.reactorraft.server.SettingText;
+import io.reactorraft.server.text.EnumNames;
+import io.reactorraft.server.text.SavedText;
+import io.reactorraft.server.text.SettingText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;

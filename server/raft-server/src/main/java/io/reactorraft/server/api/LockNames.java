@@ -1,6 +1,6 @@
 package io.reactorraft.server.api;
 
-import io.reactorraft.server.SettingText;
+import io.reactorraft.server.text.SettingText;
 
 /**
  * The names of locks and leaderships follow the rule of keys. Some clients and proxies rewrite {@code ./a} or {@code a//b} in a path and

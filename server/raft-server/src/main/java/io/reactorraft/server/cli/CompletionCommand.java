@@ -1,5 +1,6 @@
 package io.reactorraft.server.cli;
 
+import io.reactorraft.server.cli.console.Subcommand;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 

@@ -1,6 +1,8 @@
 package io.reactorraft.server.cli;
 
-import io.reactorraft.server.SettingText;
+import io.reactorraft.server.cli.options.LayeredDefaults;
+import io.reactorraft.server.cli.options.SettingLines;
+import io.reactorraft.server.text.SettingText;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.MissingParameterException;

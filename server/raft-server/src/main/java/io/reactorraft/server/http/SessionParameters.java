@@ -2,9 +2,9 @@ package io.reactorraft.server.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.serving.ClientSessions;
-import io.reactorraft.server.Durations;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Problem;
+import io.reactorraft.server.text.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

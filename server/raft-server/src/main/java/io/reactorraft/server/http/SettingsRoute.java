@@ -2,13 +2,13 @@ package io.reactorraft.server.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.coordination.store.proto.SettingsChange;
-import io.reactorraft.server.Durations;
-import io.reactorraft.server.Sizes;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.text.Durations;
+import io.reactorraft.server.text.Sizes;
 import java.util.Map;
 import reactor.core.publisher.Mono;
 

@@ -1,11 +1,11 @@
 package io.reactorraft.server.rsocket;
 
 import io.netty.channel.ChannelOption;
-import io.reactorraft.server.HostPort;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
+import io.reactorraft.server.text.HostPort;
 import io.rsocket.ConnectionSetupPayload;
 import io.rsocket.SocketAcceptor;
 import io.rsocket.core.RSocketServer;

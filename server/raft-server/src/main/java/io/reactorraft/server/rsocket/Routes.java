@@ -1,13 +1,13 @@
 package io.reactorraft.server.rsocket;
 
 import io.netty.buffer.ByteBufUtil;
-import io.reactorraft.server.SettingText;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Problems;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.rsocket.MetadataFormat.Metadata;
+import io.reactorraft.server.text.SettingText;
 import io.reactorraft.server.trace.TraceParent;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;

@@ -11,7 +11,7 @@ import io.reactorraft.coordination.serving.ClientSessions.Kind;
 import io.reactorraft.coordination.serving.ClientSessions.Outcome;
 import io.reactorraft.coordination.serving.ClientSessions.Request;
 import io.reactorraft.coordination.store.KeyValueStore;
-import io.reactorraft.server.FakeNode;
+import io.reactorraft.server.member.FakeNode;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;

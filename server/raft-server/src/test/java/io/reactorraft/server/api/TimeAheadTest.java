@@ -12,7 +12,7 @@ import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
-import io.reactorraft.server.FakeNode;
+import io.reactorraft.server.member.FakeNode;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;

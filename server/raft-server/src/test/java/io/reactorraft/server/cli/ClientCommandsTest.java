@@ -3,8 +3,9 @@ package io.reactorraft.server.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.server.FakeServers;
-import io.reactorraft.server.Server;
+import io.reactorraft.server.cli.console.ExitCode;
+import io.reactorraft.server.member.FakeServers;
+import io.reactorraft.server.member.Server;
 import io.reactorraft.testkit.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

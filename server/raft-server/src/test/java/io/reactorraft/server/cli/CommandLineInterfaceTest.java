@@ -3,6 +3,7 @@ package io.reactorraft.server.cli;
 import static io.reactorraft.server.cli.Ran.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.server.cli.console.Results;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -3,6 +3,8 @@ package io.reactorraft.server.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.server.cli.console.Results;
+import io.reactorraft.server.cli.options.LayeredDefaults;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 
 /** What became of a command line: its exit code, and what it printed. */
-record Ran(int code, String out, String err) {
+public record Ran(int code, String out, String err) {
 
-    static Ran run(Map<String, String> environment, List<String> arguments) {
+    public static Ran run(Map<String, String> environment, List<String> arguments) {
         return run(environment, arguments.toArray(String[]::new));
     }
 
-    static Ran run(Map<String, String> environment, String... arguments) {
+    public static Ran run(Map<String, String> environment, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = CommandLineInterface.run(

@@ -3,12 +3,14 @@ package io.reactorraft.server.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.server.FakeServers;
-import io.reactorraft.server.HostPort;
-import io.reactorraft.server.Server;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.access.SecurityFiles.ClientTls;
 import io.reactorraft.server.access.TestAuthority;
+import io.reactorraft.server.cli.options.ClientOptions;
+import io.reactorraft.server.cli.remote.Endpoints;
+import io.reactorraft.server.member.FakeServers;
+import io.reactorraft.server.member.Server;
+import io.reactorraft.server.text.HostPort;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

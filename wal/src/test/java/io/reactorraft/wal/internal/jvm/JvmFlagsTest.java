@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.reactorraft.wal.OpenElsewhere;
 import io.reactorraft.wal.OpenInOwnLoader;
-import io.reactorraft.wal.OtherJvm;
+import io.reactorraft.wal.fixtures.OtherJvm;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.wal.ChronicleLogStore;
 import io.reactorraft.wal.Logs;
-import io.reactorraft.wal.OtherJvm;
 import io.reactorraft.wal.WalConfig;
+import io.reactorraft.wal.fixtures.OtherJvm;
 import java.nio.file.Path;
 import net.openhft.posix.PosixAPI;
 import net.openhft.posix.internal.PosixAPIHolder;

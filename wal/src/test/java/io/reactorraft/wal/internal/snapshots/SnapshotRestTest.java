@@ -7,7 +7,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore.Owner;
 import io.reactorraft.testkit.InMemoryDisk;
 import io.reactorraft.testkit.InMemoryLogStore;
-import io.reactorraft.wal.BeforeSync;
+import io.reactorraft.wal.fixtures.BeforeSync;
 import io.reactorraft.wal.internal.files.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.spi.Procedures;
+import io.reactorraft.spring.boot.internal.node.RecoveryProperties;
 
 /** Lets the node's messages advise the actuator and the properties of an application. Public for the service loader alone. */
 public final class ActuatorProcedures implements Procedures {

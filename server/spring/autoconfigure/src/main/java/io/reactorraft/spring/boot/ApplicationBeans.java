@@ -5,7 +5,15 @@ import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import io.reactorraft.spring.boot.internal.host.Library;
-import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProperties;
+import io.reactorraft.spring.boot.internal.lifecycle.DestructionOrder;
+import io.reactorraft.spring.boot.internal.lifecycle.LeadershipEvents;
+import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
+import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
+import io.reactorraft.spring.boot.internal.lifecycle.NodeShutdown;
+import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
+import io.reactorraft.spring.boot.internal.node.NodeConfig;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
@@ -73,8 +81,8 @@ class ApplicationBeans {
 
     @Bean
     @Lazy(false)
-    LastStop raftLastStop(Runner runner, DestructionOrder others, Shutdown shutdown) {
-        return new LastStop(runner, others, shutdown);
+    NodeShutdown raftLastStop(Runner runner, DestructionOrder others, Shutdown shutdown) {
+        return new NodeShutdown(runner, others, shutdown);
     }
 
     @Bean

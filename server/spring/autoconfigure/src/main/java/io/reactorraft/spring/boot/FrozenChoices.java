@@ -1,7 +1,8 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.spring.boot.internal.form.BundleManagers;
 import io.reactorraft.spring.boot.internal.form.Form;
-import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

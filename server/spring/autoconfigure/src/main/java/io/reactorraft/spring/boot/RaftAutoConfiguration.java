@@ -14,6 +14,19 @@ import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.KeepAlive;
 import io.reactorraft.spring.boot.internal.form.OnForm;
+import io.reactorraft.spring.boot.internal.form.OnRaftEnabled;
+import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
+import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
+import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
+import io.reactorraft.spring.boot.internal.node.EarlyStart;
+import io.reactorraft.spring.boot.internal.node.InjectedNode;
+import io.reactorraft.spring.boot.internal.node.NodeAssembly;
+import io.reactorraft.spring.boot.internal.node.NodeEnding;
+import io.reactorraft.spring.boot.internal.node.NodeLifecycle;
+import io.reactorraft.spring.boot.internal.node.NodeParts;
+import io.reactorraft.spring.boot.internal.node.NodeReadiness;
+import io.reactorraft.spring.boot.internal.node.NodeRunner;
+import io.reactorraft.spring.boot.internal.node.NodeTypes;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -41,7 +54,7 @@ public class RaftAutoConfiguration {
         return new NodeTypes();
     }
 
-    /** The node. {@link LastStop} ends it, not the container's guess at a method of that name. */
+    /** The node. {@code NodeShutdown} ends it, not the container's guess at a method of that name. */
     @Bean(name = NodeTypes.NODE, destroyMethod = "")
     @ConditionalOnMissingBean(RaftNode.class)
     RaftNode<?, ?> raftNode(

@@ -9,13 +9,19 @@ import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
 import io.reactorraft.spring.boot.internal.client.ClientAssembly;
+import io.reactorraft.spring.boot.internal.client.ClientLifecycle;
 import io.reactorraft.spring.boot.internal.client.ClientMeters;
 import io.reactorraft.spring.boot.internal.client.ClientProperties;
 import io.reactorraft.spring.boot.internal.client.ClientRunner;
+import io.reactorraft.spring.boot.internal.form.BundleManagers;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.KeepAlive;
 import io.reactorraft.spring.boot.internal.form.OnForm;
+import io.reactorraft.spring.boot.internal.form.OnRaftEnabled;
+import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
+import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
+import io.reactorraft.spring.boot.internal.node.EarlyStart;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -70,7 +76,7 @@ public class RaftClientAutoConfiguration {
             return new ClientAssembly(properties, environment);
         }
 
-        /** {@link LastStop} closes it, not the container's guess at a method of that name. */
+        /** {@code NodeShutdown} closes it, not the container's guess at a method of that name. */
         @Bean(destroyMethod = "")
         @ConditionalOnMissingBean
         RaftClient raftClient(

@@ -5,8 +5,16 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.OnCoordination;
-import io.reactorraft.spring.boot.internal.jobs.JobLeadership;
-import io.reactorraft.spring.boot.internal.jobs.NamedLeaderships;
+import io.reactorraft.spring.boot.internal.leader.NamedCandidate;
+import io.reactorraft.spring.boot.internal.leader.NamedLeaderships;
+import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
+import io.reactorraft.spring.boot.internal.locks.CoordinationCalls;
+import io.reactorraft.spring.boot.internal.locks.CoordinationProcessor;
+import io.reactorraft.spring.boot.internal.locks.CoordinationProperties;
+import io.reactorraft.spring.boot.internal.locks.LockHolders;
+import io.reactorraft.spring.boot.internal.locks.LockWaits;
+import io.reactorraft.spring.boot.internal.node.EarlyStart;
+import io.reactorraft.spring.boot.internal.node.NodeRunner;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -93,6 +101,6 @@ public class RaftCoordinationAutoConfiguration {
     /** For methods with {@code @LeaderOnly("name")}. */
     @Bean
     NamedLeaderships raftNamedLeaderships(ObjectProvider<Coordination> coordination, Instance instance) {
-        return name -> new JobLeadership(name, coordination.getObject().leadership(name), instance::id, leads -> {});
+        return name -> new NamedCandidate(name, coordination.getObject().leadership(name), instance::id, leads -> {});
     }
 }

@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
+import io.reactorraft.spring.boot.internal.monitoring.RaftEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

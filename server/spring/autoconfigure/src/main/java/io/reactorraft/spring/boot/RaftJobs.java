@@ -3,7 +3,7 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.Schedule;
-import io.reactorraft.spring.boot.internal.jobs.TaskSchedules;
+import io.reactorraft.spring.boot.internal.schedules.TaskSchedules;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Set;

@@ -2,6 +2,9 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.host.ContextClosing;
+import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
+import io.reactorraft.spring.boot.internal.node.EarlyStart;
+import io.reactorraft.spring.boot.internal.node.NodeAssembly;
 import io.reactorraft.spring.boot.internal.shedlock.MapLockProvider;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,10 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.form.Instance;
+import io.reactorraft.spring.boot.internal.integration.GroupLockRegistry;
+import io.reactorraft.spring.boot.internal.integration.IntegrationProperties;
+import io.reactorraft.spring.boot.internal.integration.RoleLeadership;
+import io.reactorraft.spring.boot.internal.integration.RoleLeaderships;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

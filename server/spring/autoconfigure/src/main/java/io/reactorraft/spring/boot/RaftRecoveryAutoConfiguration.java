@@ -1,6 +1,8 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.spring.boot.internal.form.OnForm;
+import io.reactorraft.spring.boot.internal.form.OnRaftEnabled;
+import io.reactorraft.spring.boot.internal.node.RecoveryProperties;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;

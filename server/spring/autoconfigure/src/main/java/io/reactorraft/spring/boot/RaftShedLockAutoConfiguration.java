@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.host.Library;
+import io.reactorraft.spring.boot.internal.shedlock.OnlyWrappingLockProviders;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;

@@ -14,6 +14,8 @@ import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.spring.boot.internal.monitoring.EndpointAccess;
+import io.reactorraft.spring.boot.internal.monitoring.RaftEndpoint;
+import io.reactorraft.spring.boot.internal.node.NodeRunner;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.InMemoryNetwork;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.spring.LeaderOnly;
-import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

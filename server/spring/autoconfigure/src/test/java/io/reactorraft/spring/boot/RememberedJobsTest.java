@@ -13,7 +13,7 @@ import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import io.reactorraft.testkit.TestRaft;
 import java.io.IOException;
 import java.time.Duration;

@@ -29,7 +29,7 @@ public final class SettableLeadership implements RaftLeadership {
                 .orThrow();
     }
 
-    void end() {
+    public void end() {
         changes.tryEmitComplete().orThrow();
     }
 

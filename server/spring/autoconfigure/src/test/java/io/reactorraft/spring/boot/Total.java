@@ -8,7 +8,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A number that grows by each command. */
-final class Total implements StateMachine<Long, Long> {
+public final class Total implements StateMachine<Long, Long> {
     private long value;
 
     long value() {

@@ -10,7 +10,7 @@ import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.CurrentFiring;
 import io.reactorraft.spring.boot.Soon;
-import io.reactorraft.spring.boot.internal.jobs.LeaderOnlyProcessor;
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.jobs.Pods.Pod;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.Leader;
 import io.reactorraft.coordination.backend.Candidate;
 import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
+import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;

@@ -3,7 +3,7 @@ package io.reactorraft.spring.boot.internal.discovery;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
-import io.reactorraft.spring.boot.internal.jobs.OwnThreads;
+import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;

@@ -62,7 +62,7 @@ public enum Library {
     }
 
     /** The application has a version below the supported range. */
-    static final class TooOld extends RuntimeException {
+    public static final class TooOld extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         TooOld(String artifact, String found, String needed) {

@@ -1,4 +1,4 @@
-/** What the application brings along: the versions of its libraries, its tests, and the processing of its build. */
+/** What the application brings along: the versions of its libraries, their logs and configurations, and its tests. */
 @NullMarked
 package io.reactorraft.spring.boot.internal.host;
 

@@ -2,6 +2,16 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Job;
 import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.boot.internal.leader.JobOffer;
+import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyMethods;
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
+import io.reactorraft.spring.boot.internal.leader.MarkedMethod;
+import io.reactorraft.spring.boot.internal.schedules.JobOptions;
+import io.reactorraft.spring.boot.internal.schedules.JobRegistrar;
+import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
+import io.reactorraft.spring.boot.internal.schedules.TaskHandle;
+import io.reactorraft.spring.boot.internal.schedules.TaskSchedules;
 import java.lang.reflect.Method;
 import java.time.ZoneId;
 import java.util.Objects;

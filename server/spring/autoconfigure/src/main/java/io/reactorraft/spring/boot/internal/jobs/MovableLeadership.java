@@ -2,6 +2,9 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.Grant;
+import io.reactorraft.spring.boot.internal.leader.NamedCandidate;
+import io.reactorraft.spring.boot.internal.leader.RequiredLeadership;
+import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +40,7 @@ record MovableLeadership(Election election) implements RequiredLeadership {
         Disposable pin = pin(grant, lost);
         return pin == null
                 ? Flux.empty()
-                : new JobLeadership.Term(grant.orElseThrow(), lost)
+                : new NamedCandidate.Term(grant.orElseThrow(), lost)
                         .guard(work)
                         .takeUntilOther(OwnThreads.afterLoss(() -> !grant.equals(election.grant())))
                         .doFinally(signal -> pin.dispose());

@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
+import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;

@@ -2,6 +2,8 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyMethods;
+import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;

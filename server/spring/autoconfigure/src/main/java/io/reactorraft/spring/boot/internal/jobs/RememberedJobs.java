@@ -4,9 +4,13 @@ import io.micrometer.observation.ObservationRegistry;
 import io.reactorraft.Leadership;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.spring.boot.internal.jobs.LeaderGuards.Guard;
+import io.reactorraft.spring.boot.internal.leader.JobOffer;
+import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
+import io.reactorraft.spring.boot.internal.leader.LeaderGuards.Guard;
+import io.reactorraft.spring.boot.internal.leader.NamedStanding;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import io.reactorraft.spring.boot.internal.runs.JobThreads;
+import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Map;
@@ -35,7 +39,7 @@ public final class RememberedJobs {
     private final RunningJobs jobs;
     private final RaftLeadership leadership;
     private final LeaderGuards guards;
-    private final JobMemory memory;
+    private final JobMemoryProbe memory;
     private final boolean othersMayNotClaim;
     private final Interruptions interruptions;
     private final Map<String, Pool> byQualifier = new ConcurrentHashMap<>();
@@ -66,7 +70,7 @@ public final class RememberedJobs {
         this.jobs = jobs;
         this.leadership = leadership;
         this.guards = guards;
-        this.memory = new JobMemory(remembers);
+        this.memory = new JobMemoryProbe(remembers);
         this.othersMayNotClaim = othersMayNotClaim;
         this.interruptions = interruptions;
     }

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanDefinition;

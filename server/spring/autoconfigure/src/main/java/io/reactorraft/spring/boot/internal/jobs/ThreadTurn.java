@@ -2,8 +2,11 @@ package io.reactorraft.spring.boot.internal.jobs;
 
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobTurn;
+import io.reactorraft.spring.boot.internal.leader.ClaimedRun;
+import io.reactorraft.spring.boot.internal.leader.LeaderCalls;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import io.reactorraft.spring.boot.internal.runs.JobThreads;
+import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import io.reactorraft.spring.boot.internal.runs.ReactorTasks;
 import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
 import java.lang.reflect.Method;

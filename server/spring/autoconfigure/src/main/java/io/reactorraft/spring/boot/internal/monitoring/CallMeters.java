@@ -2,7 +2,7 @@ package io.reactorraft.spring.boot.internal.monitoring;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.reactorraft.spring.boot.internal.jobs.CallListener;
+import io.reactorraft.spring.boot.internal.leader.CallListener;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

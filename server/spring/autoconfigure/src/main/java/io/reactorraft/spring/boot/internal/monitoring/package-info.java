@@ -1,6 +1,6 @@
 /**
- * Shows jobs, locks and sessions: {@code JobsEndpoint} to operators, and {@code CallMeters}, {@code JobMeters} and {@code OverdueJobs} to
- * Micrometer. Tags name methods and jobs of this application, and nothing that callers choose.
+ * The actuator's endpoints, {@code RaftEndpoint} and {@code JobsEndpoint}, and the meters of calls, jobs and locks. Tags name
+ * methods and jobs of this application, and nothing that callers choose.
  */
 @NullMarked
 package io.reactorraft.spring.boot.internal.monitoring;

@@ -5,7 +5,7 @@ import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Entry;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.spring.boot.internal.form.Instance;
-import io.reactorraft.spring.boot.internal.jobs.JobOffer;
+import io.reactorraft.spring.boot.internal.leader.JobOffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

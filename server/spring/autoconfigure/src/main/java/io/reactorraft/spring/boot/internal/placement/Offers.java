@@ -1,6 +1,6 @@
 package io.reactorraft.spring.boot.internal.placement;
 
-import io.reactorraft.spring.boot.internal.jobs.JobOffer;
+import io.reactorraft.spring.boot.internal.leader.JobOffer;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

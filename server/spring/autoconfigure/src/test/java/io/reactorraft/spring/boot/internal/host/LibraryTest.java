@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.RaftConfig;
+import io.reactorraft.spring.boot.internal.diagnostics.OldLibraryFailureAnalyzer;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.wal.WalConfig;
 import java.io.IOException;

@@ -1,0 +1,123 @@
+package io.reactorraft.client.internal.connection;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** An object of JSON, to a server or from a server. A field that is null counts as absent. One thread at a time. */
+public final class Document {
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private final Map<String, Object> fields = new LinkedHashMap<>();
+
+    /** Throws a {@link Failure} if the bytes are no object of JSON. */
+    public static Document parse(byte[] json) {
+        try (JsonParser parser = JSON.createParser(json)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw Failure.garbled("it is no object of JSON");
+            }
+            return object(parser);
+        } catch (IOException unreadable) {
+            throw Failure.garbled("it is no JSON");
+        }
+    }
+
+    private static Document object(JsonParser parser) throws IOException {
+        Document document = new Document();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            document.with(parser.currentName(), value(parser, parser.nextToken()));
+        }
+        return document;
+    }
+
+    /** Null for the kinds of values that no route needs. */
+    private static @Nullable Object value(JsonParser parser, JsonToken token) throws IOException {
+        return switch (token) {
+            case START_OBJECT -> object(parser);
+            case START_ARRAY -> array(parser);
+            case VALUE_STRING -> parser.getText();
+            case VALUE_NUMBER_INT -> parser.getNumberValue();
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+            default -> null;
+        };
+    }
+
+    private static Document[] array(JsonParser parser) throws IOException {
+        List<Document> objects = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            if (value(parser, parser.currentToken()) instanceof Document object) {
+                objects.add(object);
+            }
+        }
+        return objects.toArray(Document[]::new);
+    }
+
+    /** Sets a field to a text, a number or bytes. Null removes the field. */
+    public Document with(String name, @Nullable Object value) {
+        fields.compute(name, (same, before) -> value);
+        return this;
+    }
+
+    public byte[] toJson() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+            json.writeStartObject();
+            for (Map.Entry<String, Object> field : fields.entrySet()) {
+                json.writePOJOField(field.getKey(), field.getValue());
+            }
+            json.writeEndObject();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    public Optional<String> findText(String name) {
+        return fields.get(name) instanceof String text ? Optional.of(text) : Optional.empty();
+    }
+
+    public String text(String name) {
+        return findText(name).orElseThrow(() -> missing(name));
+    }
+
+    public long number(String name) {
+        if (fields.get(name) instanceof Number number) {
+            return number.longValue();
+        }
+        throw missing(name);
+    }
+
+    public long numberOr(String name, long absent) {
+        return fields.containsKey(name) ? number(name) : absent;
+    }
+
+    public boolean isTrue(String name) {
+        return fields.get(name) instanceof Boolean flag && flag;
+    }
+
+    public ByteString bytes(String name) {
+        return UnsafeByteOperations.unsafeWrap(Base64.getDecoder().decode(text(name)));
+    }
+
+    /** Empty if there is no such array. */
+    public List<Document> objects(String name) {
+        return fields.get(name) instanceof Document[] objects ? List.of(objects) : List.of();
+    }
+
+    private static Failure missing(String name) {
+        return Failure.garbled("it has no field '" + name + "'");
+    }
+}

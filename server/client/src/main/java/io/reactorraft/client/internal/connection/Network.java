@@ -1,0 +1,33 @@
+package io.reactorraft.client.internal.connection;
+
+import java.net.InetSocketAddress;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/** How a client reaches servers. Its publishers fail with a {@link Failure} alone. */
+public interface Network {
+
+    /** The thread of the sockets, on which the client also keeps its state and its timers. */
+    Scheduler loop();
+
+    /** Where the application is told. A task may block. */
+    Scheduler callbacks();
+
+    /** The same for the few signals that must get through while subscribers block all threads of {@link #callbacks}. */
+    Scheduler urgentCallbacks();
+
+    /** The addresses that the name of a host stands for. */
+    Flux<InetSocketAddress> resolve(ServerAddress address);
+
+    /** The addresses that the name has now, and that {@link #resolve} does not show yet. Never fails. */
+    Flux<InetSocketAddress> moved(ServerAddress address);
+
+    /** Fails if the port proves to speak TLS. */
+    Mono<Void> requirePlainText(ServerAddress address, InetSocketAddress target);
+
+    /** Has sent the setup of RSocket, and heard nothing yet. */
+    Mono<Connection> connect(ServerAddress address, InetSocketAddress target);
+
+    void close();
+}

@@ -1,0 +1,228 @@
+package io.reactorraft.client.internal.keys;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Codec;
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
+import io.reactorraft.client.Change;
+import io.reactorraft.client.KeyValue;
+import io.reactorraft.client.Keys;
+import io.reactorraft.client.Written;
+import io.reactorraft.client.internal.calls.Calls;
+import io.reactorraft.client.internal.connection.Document;
+import io.reactorraft.client.internal.connection.Failure;
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.Key;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The keys of the servers, with values of one codec. */
+public final class RemoteKeys<V> implements Keys<V> {
+    /** Keys that the client asks for at a time. Servers also bound the bytes of a page. */
+    static final int PAGE = 1_000;
+
+    private static final Pattern IMPOSSIBLE_SEGMENT = Pattern.compile("(^|/)[.]{0,2}/");
+
+    private final Calls calls;
+    private final Writes writes;
+    private final Codec<V> codec;
+
+    public RemoteKeys(Calls calls, Writes writes, Codec<V> codec) {
+        this.calls = calls;
+        this.writes = writes;
+        this.codec = codec;
+    }
+
+    @Override
+    public Mono<KeyValue<V>> get(String key, Consistency consistency) {
+        return Mono.fromSupplier(() ->
+                        request(key).with("consistency", consistency.name().toLowerCase(Locale.ROOT)))
+                .flatMap(request -> calls.read(connection ->
+                        connection.request("kv.get", request).onErrorComplete(Failure.ofType(Failure.NOT_FOUND))))
+                .map(this::entry);
+    }
+
+    @Override
+    public Mono<Long> put(String key, V value) {
+        return put(key, value, request -> request).map(Written::revision);
+    }
+
+    @Override
+    public Mono<Written> putIf(String key, V value, long revision) {
+        requireRevision(revision, ABSENT);
+        return put(
+                key,
+                value,
+                request -> revision == ABSENT ? request.with("ifNoneMatch", "*") : request.with("ifMatch", revision));
+    }
+
+    private Mono<Written> put(String key, V value, UnaryOperator<Document> condition) {
+        return Mono.defer(() -> {
+            byte[] bytes = encode(key, value);
+            return writes.send(
+                    "kv.put",
+                    key.length() + bytes.length,
+                    () -> condition.apply(request(key).with("value", bytes)),
+                    RemoteKeys::written);
+        });
+    }
+
+    @Override
+    public Mono<Boolean> delete(String key) {
+        return writes.send(
+                "kv.delete",
+                key.length(),
+                () -> request(key),
+                answer -> answer.map(deleted -> deleted.number("deleted") > 0));
+    }
+
+    /** As {@link #delete}; answers the store's revision afterwards. */
+    public Mono<Long> deleteForRevision(String key) {
+        return writes.send("kv.delete", key.length(), () -> request(key), RemoteKeys::written)
+                .map(Written::revision);
+    }
+
+    @Override
+    public Mono<Written> deleteIf(String key, long revision) {
+        requireRevision(revision, 1);
+        return writes.send(
+                "kv.delete", key.length(), () -> request(key).with("ifMatch", revision), RemoteKeys::written);
+    }
+
+    /** The servers remember a failed condition as the write's result. So it is an answer, also after a try with an unknown outcome. */
+    private static Mono<Written> written(Mono<Document> answer) {
+        return answer.map(done -> new Written(true, done.number("revision")))
+                .onErrorResume(
+                        Failure.ofType(Failure.PRECONDITION),
+                        failed -> Mono.just(new Written(false, ((Failure) failed).revision())));
+    }
+
+    @Override
+    public Mono<Long> revision() {
+        // No key begins with a slash.
+        return page("/", null, null).map(page -> page.number("revision"));
+    }
+
+    @Override
+    public Flux<KeyValue<V>> range(String prefix) {
+        return pages(prefix, null);
+    }
+
+    @Override
+    public Flux<KeyValue<V>> range(String prefix, long revision) {
+        requireRevision(revision, 0);
+        return pages(prefix, revision);
+    }
+
+    /** Fetches a page when the subscriber has taken all of the page before. */
+    private Flux<KeyValue<V>> pages(String prefix, @Nullable Long revision) {
+        return Flux.defer(() -> {
+                    AtomicReference<@Nullable Mono<Document>> next =
+                            new AtomicReference<>(page(requirePrefix(prefix), null, revision));
+                    return Mono.defer(() -> Objects.requireNonNull(next.get()))
+                            .doOnNext(page -> next.set(pageAfter(prefix, page)))
+                            .flatMapMany(page -> Flux.fromIterable(page.objects("entries")))
+                            .repeat(() -> next.get() != null);
+                })
+                .map(this::entry);
+    }
+
+    private @Nullable Mono<Document> pageAfter(String prefix, Document page) {
+        List<Document> entries = page.objects("entries");
+        return page.isTrue("more")
+                ? page(prefix, entries.get(entries.size() - 1).text("key"), page.number("revision"))
+                : null;
+    }
+
+    private Mono<Document> page(String prefix, @Nullable String after, @Nullable Long revision) {
+        Document request = new Document()
+                .with("prefix", prefix)
+                .with("after", after)
+                .with("revision", revision)
+                .with("limit", PAGE);
+        return calls.read(connection -> connection.isEarlierRelease()
+                ? Mono.error(Failure.needsUpgrade("ranges and watches of maps", connection.address()))
+                : connection.request("kv.range", request));
+    }
+
+    @Override
+    public Flux<Change<V>> watch(String prefix) {
+        return changes(prefix, Watch.FROM_NOW_ON);
+    }
+
+    @Override
+    public Flux<Change<V>> watch(String prefix, long from) {
+        requireRevision(from, 1);
+        return changes(prefix, from);
+    }
+
+    private Flux<Change<V>> changes(String prefix, long from) {
+        return Flux.defer(() -> calls.watch(new Watch(requirePrefix(prefix), from)::on))
+                .map(change -> {
+                    ByteString value = change.value();
+                    return new Change<>(
+                            change.key(), value == null ? null : decode(change.key(), value), change.revision());
+                });
+    }
+
+    private KeyValue<V> entry(Document entry) {
+        String key = entry.text("key");
+        return new KeyValue<>(key, decode(key, entry.bytes("value")), entry.number("revision"));
+    }
+
+    /** A server closes the connection for a request that is far too large. So the client checks sizes itself. */
+    private static Document request(String key) {
+        try {
+            if (!Key.of(key).toString().equals(key)) {
+                throw new IllegalArgumentException("a key must not have half of a surrogate pair");
+            }
+        } catch (IllegalArgumentException wrong) {
+            throw new RaftException.Rejected(String.valueOf(wrong.getMessage()));
+        }
+        return new Document().with("key", key);
+    }
+
+    private static String requirePrefix(String prefix) {
+        if (ByteString.copyFromUtf8(prefix).size() > Key.MAX_BYTES) {
+            throw new RaftException.Rejected("a prefix has at most " + Key.MAX_BYTES + " bytes, as a key has");
+        }
+        if (IMPOSSIBLE_SEGMENT.matcher(prefix).find()) {
+            throw new RaftException.Rejected("no key can begin with '" + prefix
+                    + "': a key has no slash at its start, and no segment that is empty, . or ..");
+        }
+        return prefix;
+    }
+
+    private static void requireRevision(long revision, long least) {
+        if (revision < least) {
+            throw new IllegalArgumentException("the revision must be at least " + least + ", got " + revision);
+        }
+    }
+
+    private byte[] encode(String key, V value) {
+        ByteBuffer encoded = codec.encodeCommand(value);
+        if (encoded.remaining() > Commands.MAX_VALUE_BYTES) {
+            throw new RaftException.Rejected("the value of '" + key + "' has " + encoded.remaining()
+                    + " bytes, and may have " + Commands.MAX_VALUE_BYTES);
+        }
+        byte[] bytes = new byte[encoded.remaining()];
+        encoded.get(bytes);
+        return bytes;
+    }
+
+    private V decode(String key, ByteString value) {
+        try {
+            return codec.decode(value.asReadOnlyByteBuffer());
+        } catch (RuntimeException unreadable) {
+            throw new IllegalStateException("the value of '" + key + "' cannot be decoded: " + unreadable, unreadable);
+        }
+    }
+}

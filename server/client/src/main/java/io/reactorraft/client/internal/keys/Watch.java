@@ -1,0 +1,51 @@
+package io.reactorraft.client.internal.keys;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.client.Change;
+import io.reactorraft.client.RevisionUnavailableException;
+import io.reactorraft.client.internal.connection.Connection;
+import io.reactorraft.client.internal.connection.Document;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.SynchronousSink;
+
+/** One subscription to the changes under a prefix. It knows the next revision, so each new stream begins where the last one ended. */
+final class Watch {
+    /** In place of the first revision: the server's next. */
+    static final long FROM_NOW_ON = 0;
+
+    private final String prefix;
+    private volatile long next;
+    private volatile @Nullable Integer era;
+
+    Watch(String prefix, long from) {
+        this.prefix = prefix;
+        this.next = from;
+    }
+
+    /** The changes that this server tells. A queue that follows must outlast this stream, or {@link #next} would pass unseen changes. */
+    Flux<Change<ByteString>> on(Connection connection) {
+        Integer before = era;
+        if (before != null && before != connection.era()) {
+            return Flux.error(
+                    new RevisionUnavailableException(
+                            "the cluster was restored or forced to begin anew, and may have lost changes that this watch has reported"));
+        }
+        era = connection.era();
+        Document request = new Document().with("prefix", prefix).with("from", next == FROM_NOW_ON ? null : next);
+        return connection.stream("watch", request).handle(this::follow);
+    }
+
+    private void follow(Document event, SynchronousSink<Change<ByteString>> changes) {
+        String kind = event.text("event");
+        if (kind.equals("bookmark")) {
+            next = Math.max(next, event.number("revision") + 1);
+        } else if (kind.equals("lagged")) { // the stream completes next
+            next = Math.max(next, event.number("resume"));
+        } else if (kind.equals("put") || kind.equals("delete")) {
+            long revision = event.number("revision");
+            next = revision + 1;
+            changes.next(new Change<>(event.text("key"), kind.equals("put") ? event.bytes("value") : null, revision));
+        }
+    }
+}

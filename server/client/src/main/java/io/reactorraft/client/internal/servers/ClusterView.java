@@ -1,0 +1,76 @@
+package io.reactorraft.client.internal.servers;
+
+import io.reactorraft.client.ClusterLeadership;
+import io.reactorraft.client.internal.connection.Connection;
+import io.reactorraft.client.internal.connection.Document;
+import io.reactorraft.client.internal.connection.Failure;
+import io.reactorraft.client.internal.connection.ServerAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+
+/**
+ * The cluster as one server sees it.
+ *
+ * @param members where the members listen for clients, by their ids; a server of an earlier release tells none
+ */
+public record ClusterView(
+        String serverId,
+        ClusterLeadership leadership,
+        Map<String, ServerAddress> members,
+        History history,
+        boolean takesBatches,
+        boolean isStoreFull) {
+
+    /** The server's view now, and at each change. Ends with the connection, or when the server begins to stop. */
+    static Flux<ClusterView> of(Connection connection) {
+        return connection.stream("cluster", new Document())
+                .map(cluster -> read(cluster, cluster))
+                .onErrorResume(Failure.ofType(Failure.NOT_FOUND), noRoute -> ofEarlierRelease(connection));
+    }
+
+    private static Flux<ClusterView> ofEarlierRelease(Connection connection) {
+        connection.markEarlierRelease();
+        return connection
+                .request("status", new Document())
+                .flatMapMany(status ->
+                        connection.stream("leadership", new Document()).map(leadership -> read(status, leadership)));
+    }
+
+    private static ClusterView read(Document cluster, Document leadership) {
+        Map<String, ServerAddress> members = new TreeMap<>();
+        for (Document member : cluster.objects("members")) {
+            member.findText("rsocket")
+                    .flatMap(ClusterView::address)
+                    .ifPresent(address -> members.put(member.text("id"), address));
+        }
+        return new ClusterView(
+                cluster.text("id"),
+                new ClusterLeadership(
+                        cluster.text("clusterId"),
+                        leadership.number("term"),
+                        leadership.findText("leader").orElse(null)),
+                members,
+                History.read(cluster),
+                cluster.isTrue("batches"),
+                cluster.isTrue("storeFull"));
+    }
+
+    /** One member that advertises nonsense must not keep the client from the others. */
+    private static Optional<ServerAddress> address(String advertised) {
+        try {
+            return Optional.of(ServerAddress.parse(advertised));
+        } catch (IllegalArgumentException unusable) {
+            return Optional.empty();
+        }
+    }
+
+    /** The address of the leader, if another server leads and has told its address. */
+    @Nullable
+    ServerAddress otherLeader() {
+        String leader = leadership.leaderId();
+        return leader == null || leader.equals(serverId) ? null : members.get(leader);
+    }
+}

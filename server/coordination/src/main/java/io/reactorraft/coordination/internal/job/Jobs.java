@@ -1,0 +1,164 @@
+package io.reactorraft.coordination.internal.job;
+
+import io.reactorraft.coordination.Firing;
+import io.reactorraft.coordination.JobEvent;
+import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.lock.Leaderships;
+import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.threads.Workers;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.BufferOverflowStrategy;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+
+/** The jobs of this process. It ties each {@link JobRunner} to its subscriber and its ownership. Thread-safe. */
+public final class Jobs {
+    /** Events that wait for a subscriber without demand. */
+    static final int MAX_EVENTS = 256;
+
+    private final Backend backend;
+    private final LockOwner owner;
+    private final Workers workers;
+    private final JobThread thread;
+    private final JobBalancer leaderships;
+    private final JobCommands commands;
+    private final JobChanges changes;
+    private final Mono<Void> ended;
+    private final Set<String> ids = new HashSet<>(); // on the job's thread
+
+    public Jobs(Backend backend, LockOwner owner, Leaderships leaderships, Workers workers) {
+        this.backend = backend;
+        this.owner = owner;
+        this.workers = workers;
+        this.thread = new JobThread(workers);
+        this.leaderships = new JobBalancer(backend, leaderships, workers, thread);
+        this.commands = new JobCommands(backend, workers);
+        this.changes = new JobChanges(backend, thread);
+        this.ended = Mono.defer(backend::ended).cache();
+    }
+
+    public JobCommands commands() {
+        return commands;
+    }
+
+    /** As {@code Coordination.schedule}. */
+    public Flux<JobEvent> schedule(JobSpec job, Function<? super Firing, ? extends Publisher<?>> work) {
+        return Flux.<JobEvent>create(sink -> {
+                    Scheduled scheduled = new Scheduled(job, work, sink);
+                    thread.execute(scheduled::start);
+                    sink.onDispose(() -> thread.execute(scheduled::dispose));
+                })
+                .takeUntilOther(ended)
+                .onBackpressureBuffer(MAX_EVENTS, BufferOverflowStrategy.DROP_OLDEST)
+                .publishOn(workers.signals(), 1);
+    }
+
+    /** One subscription. On the job's thread. */
+    private final class Scheduled implements JobRunner.Listener {
+        private final JobSpec job;
+        private final FluxSink<JobEvent> sink;
+        private final JobRunner runner;
+        private final Disposable.Composite signals = Disposables.composite();
+        private final Supplier<JobRun> runs;
+        private boolean isStarted;
+        private boolean stands;
+
+        Scheduled(JobSpec job, Function<? super Firing, ? extends Publisher<?>> work, FluxSink<JobEvent> sink) {
+            this.job = job;
+            this.sink = sink;
+            JobLink link = new JobLink(job.id(), backend, commands, changes, workers);
+            JobEvents events = new JobEvents(job.id(), sink::next);
+            Function<Firing, Publisher<?>> inContext = firing -> Flux.from(work.apply(firing))
+                    .contextWrite(inner -> Context.of(sink.contextView()).putAll(inner.readOnly()));
+            JobPlan plan = new JobPlan(job);
+            this.runs = () -> new JobRun(plan, owner, workers, link, events, inContext);
+            this.runner = new JobRunner(plan, link, events, thread, new JobPast(backend, workers), this);
+        }
+
+        void start() {
+            if (!ids.add(job.id())) {
+                sink.error(new IllegalStateException(
+                        "this instance runs a job with the id '" + job.id() + "' already: give each job its own id"));
+                return;
+            }
+            isStarted = true;
+            signals.add(Mono.from(job.stop()).then().subscribe(null, this::fail, this::stop));
+            Publisher<Boolean> given = job.owns();
+            signals.add(Flux.from(job.ready()).subscribe(now -> thread.execute(() -> ready(now)), this::fail));
+            if (given != null) {
+                signals.add(Flux.from(given)
+                        .subscribe(owns -> thread.execute(() -> runner.own(owns)), this::fail, this::stop));
+            }
+            runner.start();
+        }
+
+        private void ready(boolean now) {
+            runner.ready(now);
+            updateStanding();
+        }
+
+        private void updateStanding() {
+            if (!isStarted || job.owns() != null) {
+                return;
+            }
+            if (runner.isReady() && !stands) {
+                stands = true;
+                leaderships.add(job.leadership(), runner);
+            } else if (!runner.isReady() && stands && runner.isBetweenRuns()) {
+                stands = false;
+                runner.own(false);
+                leaderships.remove(job.leadership(), runner);
+            }
+        }
+
+        @Override
+        public JobRun newRun() {
+            return runs.get();
+        }
+
+        /** On any thread. */
+        private void stop() {
+            thread.execute(runner::stop);
+        }
+
+        /** On any thread. */
+        private void fail(Throwable error) {
+            thread.execute(() -> ended(error));
+        }
+
+        void dispose() {
+            if (isStarted) {
+                isStarted = false;
+                signals.dispose();
+                runner.dispose();
+                leaderships.remove(job.leadership(), runner);
+                ids.remove(job.id());
+            }
+        }
+
+        @Override
+        public void betweenRuns() {
+            updateStanding();
+            leaderships.spread();
+        }
+
+        @Override
+        public void ended(@Nullable Throwable error) {
+            dispose();
+            if (error == null) {
+                sink.complete();
+            } else {
+                sink.error(error);
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.reactorraft.coordination.internal.job;
+
+import io.reactorraft.coordination.internal.session.AcquireTimeout;
+import io.reactorraft.coordination.internal.session.LockClaim;
+import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.session.LockedWork;
+import io.reactorraft.coordination.internal.state.JobMemory;
+import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.proto.Kind;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+
+/**
+ * The lock that the runs of one job hold. Work that cannot be cancelled may outlast its session. Such work takes the lock again, so that
+ * further firings wait for it and an operator can free it.
+ */
+record RunLock(String job, LockOwner owner, Workers workers) {
+    private static final Logger LOG = LoggerFactory.getLogger(RunLock.class);
+
+    /** Work that can be cancelled has ended by then. */
+    private static final Duration CANCEL_TIME = Duration.ofSeconds(1);
+
+    LockClaim ask() {
+        return owner.claim(new LockClaim(Kind.LOCK, JobMemory.lockOf(job), AcquireTimeout.UNLIMITED, null));
+    }
+
+    /** Completes once the work has ended, or an operator has freed its lock and the session's time is over. */
+    Mono<Void> over(LockedWork<?> work) {
+        return Mono.firstWithSignal(
+                work.ended(), Mono.defer(() -> lost(work.claim())).flatMap(this::freed));
+    }
+
+    private static Mono<LockClaim> lost(LockClaim claim) {
+        return claim.lost().thenReturn(claim);
+    }
+
+    private Mono<Void> freed(LockClaim lost) {
+        Mono<Void> lockAgain = Mono.delay(CANCEL_TIME, workers.owner())
+                .then(Mono.using(this::ask, RunLock::lost, owner::release))
+                .flatMap(this::freed);
+        return owner.graceIfFreed(lost)
+                .flatMap(grace -> Mono.delay(grace, workers.owner()))
+                .doOnNext(over -> LOG.warn("The job '{}' goes on beside a run that was freed and has not ended", job))
+                .switchIfEmpty(lockAgain.cast(Long.class))
+                .then();
+    }
+}

@@ -1,0 +1,158 @@
+package io.reactorraft.coordination.internal.lock;
+
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.internal.session.AcquireTimeout;
+import io.reactorraft.coordination.internal.session.LockClaim;
+import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.session.LockedWork;
+import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.proto.Kind;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * The leaderships that this process has or wants. All work for one name shares a claim, which is released when the last work has ended.
+ * Thread-safe; no code of the application runs under the monitor.
+ */
+public final class Leaderships {
+    private static final Logger LOG = LoggerFactory.getLogger(Leaderships.class);
+
+    private final LockOwner owner;
+    private final Workers workers;
+
+    /** The last candidacy of a name is the current one. Those before it are lost or given up, and their work is still ending. */
+    private final Map<String, Deque<Candidacy>> candidacies = new HashMap<>();
+
+    /** A claim, and how many runs of work share it. */
+    private static final class Candidacy {
+        private final LockClaim claim;
+        private final Set<LockedWork<?>> subscribed = new HashSet<>();
+        private int runs; // those that are subscribed, and those that are still ending
+
+        Candidacy(LockClaim claim) {
+            this.claim = claim;
+        }
+
+        /** New work must not join a claim that is given up, or it would run beside the old work with the same fencing token. */
+        boolean isOpen() {
+            return !subscribed.isEmpty() && claim.state() != LockClaim.State.OVER;
+        }
+    }
+
+    public Leaderships(LockOwner owner, Workers workers) {
+        this.owner = owner;
+        this.workers = workers;
+    }
+
+    /** As {@code Election.whileLeader}. */
+    public <T> Flux<T> run(String name, Function<? super Grant, ? extends Publisher<? extends T>> source) {
+        return Flux.usingWhen(
+                        Mono.fromSupplier(() -> this.<T>join(name, source)),
+                        work -> untilLoss(work).doOnCancel(() -> unsubscribe(work)), // before a cancel() that blocks
+                        this::end)
+                .repeat(() -> !owner.isEnding());
+    }
+
+    private Mono<Object> end(LockedWork<?> work) {
+        unsubscribe(work);
+        return work.ended().then(Mono.fromRunnable(() -> leave(work.claim()))).publishOn(workers.signals());
+    }
+
+    private static <T> Flux<T> untilLoss(LockedWork<T> work) {
+        return work.claim()
+                .granted()
+                .onErrorComplete(RaftException.Stopped.class)
+                .flatMapMany(grant -> work.begin(grant).concatWith(Flux.never()).takeUntilOther(work.lost()));
+    }
+
+    /** What this process has of the leadership now, as far as it can know. */
+    Optional<Grant> current(String name) {
+        LockClaim claim = latest(name);
+        return claim != null && owner.holds(claim) ? Optional.ofNullable(claim.grant()) : Optional.empty();
+    }
+
+    /** Completes once all work that has lost this leadership has ended. */
+    Mono<Void> lostWorkEnded(String name) {
+        List<Mono<Void>> ending = ending(name);
+        return ending.isEmpty() ? Mono.empty() : Mono.when(ending).publishOn(workers.signals());
+    }
+
+    private synchronized List<Mono<Void>> ending(String name) {
+        return candidacies.getOrDefault(name, new ArrayDeque<>()).stream()
+                .filter(each -> each.claim.state() == LockClaim.State.OVER)
+                .map(each -> each.claim.returned())
+                .toList();
+    }
+
+    /** Whether several runs of work share the leadership, so that none of them can give it up alone. */
+    public synchronized boolean isShared(String name) {
+        Deque<Candidacy> all = candidacies.get(name);
+        return all != null && all.getLast().runs > 1;
+    }
+
+    private synchronized @Nullable LockClaim latest(String name) {
+        Deque<Candidacy> all = candidacies.get(name);
+        return all == null ? null : all.getLast().claim;
+    }
+
+    private synchronized <T> LockedWork<T> join(
+            String name, Function<? super Grant, ? extends Publisher<? extends T>> source) {
+        Deque<Candidacy> all = candidacies.computeIfAbsent(name, first -> new ArrayDeque<>(1));
+        if (all.isEmpty() || !all.getLast().isOpen()) {
+            LockClaim claim = new LockClaim(Kind.LEADERSHIP, name, AcquireTimeout.UNLIMITED, null);
+            logChanges(claim);
+            all.add(new Candidacy(owner.claim(claim)));
+        }
+        Candidacy current = all.getLast();
+        LockedWork<T> work = new LockedWork<>(current.claim, source, workers);
+        current.subscribed.add(work);
+        current.runs++;
+        return work;
+    }
+
+    private void logChanges(LockClaim claim) {
+        claim.granted().onErrorComplete().subscribe(grant -> {
+            LOG.info("{} has the leadership '{}', with the fencing token {}", owner.id(), claim.name(), grant.fence());
+            claim.returned().subscribe(nothing -> {}, impossible -> {}, () -> {
+                RaftException loss = claim.loss();
+                if (loss == null || loss instanceof RaftException.Stopped) {
+                    LOG.info("{} has given up the leadership '{}'", owner.id(), claim.name());
+                } else {
+                    LOG.warn("{} has lost the leadership '{}': {}", owner.id(), claim.name(), loss.getMessage());
+                }
+            });
+        });
+    }
+
+    private synchronized void unsubscribe(LockedWork<?> work) {
+        candidacies.getOrDefault(work.claim().name(), new ArrayDeque<>()).forEach(each -> each.subscribed.remove(work));
+    }
+
+    private synchronized void leave(LockClaim claim) {
+        Deque<Candidacy> all = Objects.requireNonNull(candidacies.get(claim.name()));
+        Candidacy left =
+                all.stream().filter(each -> each.claim == claim).findFirst().orElseThrow();
+        if (--left.runs == 0) {
+            all.remove(left);
+            if (all.isEmpty()) {
+                candidacies.remove(claim.name());
+            }
+            owner.release(claim);
+        }
+    }
+}

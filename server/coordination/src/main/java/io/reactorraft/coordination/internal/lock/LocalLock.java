@@ -1,0 +1,161 @@
+package io.reactorraft.coordination.internal.lock;
+
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.FencedLock;
+import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.session.AcquireTimeout;
+import io.reactorraft.coordination.internal.session.LockClaim;
+import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.session.LockedWork;
+import io.reactorraft.coordination.internal.state.Queries;
+import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.proto.Answer;
+import io.reactorraft.coordination.proto.Kind;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
+
+/** A lock as this process sees it. */
+public final class LocalLock implements FencedLock {
+    /** A time-out waits no longer for a replica to name the holder. */
+    private static final Duration HOLDER_LOOKUP = Duration.ofMillis(100);
+
+    private final String name;
+    private final Backend backend;
+    private final LockOwner owner;
+    private final Workers workers;
+    private final ThreadHolds threads;
+    private final @Nullable AcquireTimeout patience;
+
+    /** In the context of work under locks: those that it has. */
+    private record Held(LockOwner owner, String name) {}
+
+    /** @param patience null: {@link #within} was not called */
+    public LocalLock(
+            String name,
+            Backend backend,
+            LockOwner owner,
+            Workers workers,
+            ThreadHolds threads,
+            @Nullable AcquireTimeout patience) {
+        this.name = name;
+        this.backend = backend;
+        this.owner = owner;
+        this.workers = workers;
+        this.threads = threads;
+        this.patience = patience;
+    }
+
+    @Override
+    public <T> Mono<T> hold(Function<? super Grant, ? extends Mono<? extends T>> work) {
+        Held self = new Held(owner, name);
+        return Mono.deferContextual(context -> {
+            Set<Held> held = heldIn(context);
+            if (!held.add(self)) {
+                return Mono.error(new RaftException.Rejected("this work has the lock '" + name
+                        + "' already, and would wait for itself: take it once, around all that needs it"));
+            }
+            if (threads.isHeldByCurrentThread(name)) {
+                return Mono.error(
+                        new RaftException.Rejected(
+                                "this thread has the lock '" + name
+                                        + "' by blocking() already, and would wait for itself: take it once, around all that needs it"));
+            }
+            return Mono.usingWhen(
+                            Mono.fromSupplier(() -> new LockedWork<T>(claim(), work, workers)),
+                            this::run,
+                            this::release)
+                    .contextWrite(changed -> changed.put(Held.class, held));
+        });
+    }
+
+    private static Set<Held> heldIn(ContextView context) {
+        return new HashSet<>(context.getOrDefault(Held.class, Set.of()));
+    }
+
+    private LockClaim claim() {
+        return owner.claim(
+                new LockClaim(Kind.LOCK, name, Objects.requireNonNullElse(patience, AcquireTimeout.UNLIMITED), null));
+    }
+
+    private <T> Mono<T> run(LockedWork<T> work) {
+        LockClaim claim = work.claim();
+        return claim.granted()
+                .onErrorResume(TimeoutException.class, late -> claim.isTaken() ? namingHolder(late) : Mono.error(late))
+                .flatMap(grant -> {
+                    Mono<T> lost = work.lost()
+                            .flatMap(why -> Mono.error(work.abandon() ? why : LockOwner.lostDuringWork(claim)));
+                    // After a pause of the process the work may end before the owner's thread has noticed the loss.
+                    Mono<T> stillHeld = Mono.defer(
+                            () -> owner.holds(claim) ? Mono.empty() : Mono.error(LockOwner.lostDuringWork(claim)));
+                    Mono<T> done = work.begin(grant)
+                            .onErrorMap(RaftException.Stopped.class, this::stoppedHalfway)
+                            .concatWith(stillHeld)
+                            .singleOrEmpty();
+                    return Mono.firstWithSignal(lost, done);
+                });
+    }
+
+    /** {@code Stopped} says that nothing has happened. That holds for one step of the work, and not for the steps before. */
+    private RaftException stoppedHalfway(RaftException.Stopped step) {
+        return new RaftException.OutcomeUnknown(
+                "the work under the lock '" + name + "' may have taken effect in part: " + step.getMessage(), step);
+    }
+
+    private Mono<Void> release(LockedWork<?> work) {
+        return work.ended().then(Mono.defer(() -> owner.release(work.claim())));
+    }
+
+    private Mono<Grant> namingHolder(TimeoutException late) {
+        return holder(Consistency.STALE)
+                .timeout(HOLDER_LOOKUP, workers.owner())
+                .onErrorComplete()
+                .map(holder -> new TimeoutException(
+                        late.getMessage() + ": as far as this instance knows, '" + holder + "' holds it"))
+                .defaultIfEmpty(late)
+                .flatMap(Mono::error);
+    }
+
+    @Override
+    public Mono<String> holder() {
+        return holder(Consistency.LINEARIZABLE);
+    }
+
+    private Mono<String> holder(Consistency consistency) {
+        return backend.ask(Queries.holder(Kind.LOCK, name), consistency)
+                .filter(Answer::hasHolder)
+                .map(Answer::getHolder);
+    }
+
+    @Override
+    public long fence() {
+        return threads.fence(name);
+    }
+
+    @Override
+    public FencedLock within(Duration limit) {
+        if (limit.isNegative()) {
+            throw new IllegalArgumentException(
+                    "nobody can wait for " + limit + ": use zero to take the lock only if it is free");
+        }
+        return new LocalLock(name, backend, owner, workers, threads, AcquireTimeout.of(limit));
+    }
+
+    @Override
+    public Lock blocking() {
+        if (patience != null) {
+            throw new IllegalStateException(
+                    "a blocking lock is told in tryLock(time, unit) how long to wait, not by within(...)");
+        }
+        return new BlockingLock(name, threads);
+    }
+}

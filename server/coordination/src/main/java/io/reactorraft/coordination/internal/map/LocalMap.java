@@ -1,0 +1,117 @@
+package io.reactorraft.coordination.internal.map;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Codec;
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.Entry;
+import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.coordination.backend.MapStore;
+import io.reactorraft.coordination.store.Versioned;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/** The keys of one prefix as this process sees them. */
+public final class LocalMap<V> implements SharedMap<V> {
+    private final String prefix;
+    private final Codec<V> codec;
+    private final MapStore store;
+    private final Scheduler signals;
+    private final UpdateQueues updates;
+
+    public LocalMap(String prefix, Codec<V> codec, MapStore store, Scheduler signals, UpdateQueues updates) {
+        if (prefix.indexOf(MapStore.SEPARATOR) >= 0) {
+            throw new IllegalArgumentException("the prefix of a map has a character 0");
+        }
+        this.prefix = prefix + MapStore.SEPARATOR;
+        this.codec = codec;
+        this.store = store;
+        this.signals = signals;
+        this.updates = updates;
+    }
+
+    @Override
+    public Mono<Entry<V>> get(String key) {
+        return stored(key).map(stored -> decode(key, stored));
+    }
+
+    @Override
+    public Mono<Long> put(String key, V value) {
+        return Mono.defer(() -> propose(key, value, null));
+    }
+
+    @Override
+    public Mono<Entry<V>> update(String key, Function<? super @Nullable V, ? extends @Nullable V> change) {
+        return updates.inTurn(
+                        prefix + key, Mono.defer(() -> tryUpdate(key, change)).repeatWhenEmpty(conflicts -> conflicts))
+                .flatMap(Mono::justOrEmpty);
+    }
+
+    @Override
+    public Mono<Void> remove(String key) {
+        return Mono.defer(() -> propose(key, null, null)).then();
+    }
+
+    /** Answers the entry, or that the key has no value now. Empty: somebody else was faster. */
+    private Mono<Optional<Entry<V>>> tryUpdate(
+            String key, Function<? super @Nullable V, ? extends @Nullable V> change) {
+        Consumer<RaftException> failWaiting = why -> updates.failWaiting(prefix + key, why);
+        return stored(key)
+                .doOnError(RaftException.class, failWaiting)
+                .map(Optional::of)
+                .defaultIfEmpty(Optional.empty())
+                .flatMap(stored -> {
+                    Entry<V> before = stored.map(found -> decode(key, found)).orElse(null);
+                    V next = change.apply(before == null ? null : before.value());
+                    if (stored.map(Versioned::value)
+                            .equals(Optional.ofNullable(next).map(this::encode))) {
+                        return Mono.just(Optional.ofNullable(before));
+                    }
+                    return propose(key, next, before == null ? 0L : (Long) before.revision())
+                            .doOnError(RaftException.class, failWaiting)
+                            .map(revision -> Optional.ofNullable(next).map(value -> new Entry<>(value, revision)));
+                });
+    }
+
+    private Mono<Long> propose(String key, @Nullable V value, @Nullable Long revision) {
+        return store.put(prefix + key, value == null ? null : encode(value), revision);
+    }
+
+    @Override
+    public Flux<Map<String, Entry<V>>> watch() {
+        return Flux.defer(() -> {
+            DecodedMap<V> latest = new DecodedMap<>(ByteString.copyFromUtf8(prefix), this::decode);
+            return store.follow(prefix).publishOn(signals, 1).<Map<String, Entry<V>>>handle((stored, next) -> {
+                if (latest.follow(stored)) {
+                    next.next(latest.entries());
+                }
+            });
+        });
+    }
+
+    private Mono<Versioned> stored(String key) {
+        return store.get(prefix + key);
+    }
+
+    private ByteString encode(V value) {
+        return ByteString.copyFrom(codec.encodeCommand(value));
+    }
+
+    private Entry<V> decode(String key, Versioned stored) {
+        try {
+            // A slice, because the value shares its array with the key.
+            return new Entry<>(
+                    codec.decode(stored.value().asReadOnlyByteBuffer().slice()), stored.revision());
+        } catch (RuntimeException unreadable) {
+            throw new IllegalStateException(
+                    "the value of '" + key + "' in the map '" + prefix.substring(0, prefix.length() - 1)
+                            + "' cannot be decoded; put another value, or remove the key: " + unreadable,
+                    unreadable);
+        }
+    }
+}

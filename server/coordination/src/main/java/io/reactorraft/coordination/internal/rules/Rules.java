@@ -1,0 +1,43 @@
+package io.reactorraft.coordination.internal.rules;
+
+/**
+ * The versions of the rules of {@code CoordinationState}. Each entry says which version applies to it, so a replayed log gives the state
+ * that it gave before.
+ *
+ * <p>Snapshots and the hash have no version of their own. Whatever version 2 adds to the state is left out of both while it is empty, and
+ * it is empty as long as version 1 is in force.
+ */
+public enum Rules {
+    /** Those of release 0.3. Never change what they do: replicas of that release apply the same entries. */
+    FIRST,
+
+    /**
+     * Version 2:
+     *
+     * <ul>
+     *   <li>The limit on gaps refuses an acquire, and never a release.
+     *   <li>A request number that is in use for one name is refused for every other name.
+     *   <li>A refusal tells its reason.
+     *   <li>Acquires and releases may share an entry.
+     *   <li>Held names count against {@link Limits#MAX_NAME_BYTES}.
+     *   <li>After a new beginning, the counter does not get ahead of the clock.
+     *   <li>A session keeps its caller, and how long it has been silent.
+     *   <li>The group takes {@link Limits#MAX_SESSIONS} sessions.
+     *   <li>The group remembers jobs, and an operator can free a lock.
+     * </ul>
+     */
+    SECOND,
+
+    /**
+     * Version 3: a failed run is tried again, a job is forgotten on request, and the times of a job are set back. A group goes on to
+     * this version only once a job asks for it. Until then, members of release 0.4 can come back.
+     */
+    THIRD;
+
+    public static final int LATEST_VERSION = 3;
+
+    /** The node applies no entry of a version above {@link #LATEST_VERSION}. */
+    public static Rules of(int version) {
+        return version < 2 ? FIRST : version == 2 ? SECOND : THIRD;
+    }
+}

@@ -1,0 +1,89 @@
+package io.reactorraft.coordination.internal.session;
+
+import io.reactorraft.coordination.Grant;
+import io.reactorraft.coordination.internal.threads.Workers;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.reactivestreams.Publisher;
+import org.reactivestreams.Subscriber;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * One run of the application's work under a claim. The work has ended when the call that subscribes to it has returned, and it has
+ * terminated or its {@code cancel()} has returned. The claim must not be released before. Thread-safe.
+ */
+public final class LockedWork<T> {
+    /** Cancels on the calling thread. A {@code cancel()} that throws is logged, and counts as returned. */
+    private static final Scheduler CANCELLING = Schedulers.fromExecutor(Runnable::run);
+
+    private final LockClaim claim;
+    private final Function<? super Grant, ? extends Publisher<? extends T>> source;
+    private final Workers workers;
+    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
+    private final AtomicInteger unfinished = new AtomicInteger(2); // the call of subscribe, and the subscription
+    private final Sinks.Empty<Void> ended = Sinks.empty();
+
+    private enum Phase {
+        WAITING,
+        BEGUN,
+        ABANDONED
+    }
+
+    public LockedWork(
+            LockClaim claim, Function<? super Grant, ? extends Publisher<? extends T>> source, Workers workers) {
+        this.claim = claim;
+        this.source = source;
+        this.workers = workers;
+    }
+
+    public LockClaim claim() {
+        return claim;
+    }
+
+    /** Subscribes to the work where the application may take its time. Stays silent if the claim was lost meanwhile. */
+    public Flux<T> begin(Grant grant) {
+        return Flux.defer(() -> claim.state() == LockClaim.State.HELD && phase.compareAndSet(Phase.WAITING, Phase.BEGUN)
+                        ? Flux.<T>from(subscriber -> subscribe(grant, subscriber))
+                                .cancelOn(CANCELLING)
+                                .doFinally(signal -> finishOne())
+                        : Flux.<T>never())
+                .subscribeOn(workers.signals());
+    }
+
+    private void subscribe(Grant grant, Subscriber<? super T> subscriber) {
+        try {
+            Flux.<T>defer(() -> Flux.from(source.apply(grant))).subscribe(subscriber);
+        } catch (Throwable fatal) { // Reactor throws a LinkageError and does not signal it, so the name would stay held
+            subscriber.onError(fatal);
+        } finally {
+            finishOne();
+        }
+    }
+
+    private void finishOne() {
+        if (unfinished.decrementAndGet() == 0) {
+            ended.tryEmitEmpty();
+        }
+    }
+
+    /** Why the claim was lost. Signals on a thread of its own, so a slow {@code cancel()} delays no other work and no heartbeat. */
+    public Mono<Throwable> lost() {
+        return claim.lost().cast(Throwable.class).publishOn(workers.cancels());
+    }
+
+    /** Keeps work that has not begun from beginning. Answers false if the work has begun. */
+    public boolean abandon() {
+        phase.compareAndSet(Phase.WAITING, Phase.ABANDONED);
+        return phase.get() == Phase.ABANDONED;
+    }
+
+    /** Completes when the work has ended, or at once if it never began. Subscribe after the work has terminated or was cancelled. */
+    public Mono<Void> ended() {
+        return Mono.defer(() -> abandon() ? Mono.empty() : ended.asMono());
+    }
+}

@@ -1,0 +1,484 @@
+package io.reactorraft.coordination.internal.state;
+
+import static io.reactorraft.coordination.internal.state.Results.answer;
+import static io.reactorraft.coordination.internal.state.Results.done;
+import static io.reactorraft.coordination.internal.state.Results.refused;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.RaftException;
+import io.reactorraft.StateMachine;
+import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.rules.Rules;
+import io.reactorraft.coordination.internal.state.LockTable.Request;
+import io.reactorraft.coordination.proto.Acquire;
+import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.End;
+import io.reactorraft.coordination.proto.Free;
+import io.reactorraft.coordination.proto.Kind;
+import io.reactorraft.coordination.proto.Open;
+import io.reactorraft.coordination.proto.Put;
+import io.reactorraft.coordination.proto.Release;
+import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.coordination.proto.Result.Outcome;
+import io.reactorraft.coordination.proto.Result.Reason;
+import io.reactorraft.coordination.store.SortedTree;
+import io.reactorraft.coordination.store.Versioned;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ObjLongConsumer;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * What the instances of an application agree on: who runs, who has which lock and leadership, who waits for it, the shared map, and the jobs.
+ *
+ * <p>Time plays no part in sessions. A session ends by a command, which names the last heartbeat that its proposer knew. If a later one has
+ * come, nothing happens.
+ *
+ * <p>Whoever changes what a command does adds a version to {@link Rules}.
+ */
+public final class CoordinationState implements StateMachine<Command, Result> {
+    private static final Codec<Command> COMMANDS = MessageCodecs.of(Command.parser());
+    private static final Codec<Result> RESULTS = MessageCodecs.of(Result.parser());
+
+    private final FenceCounter numbers = new FenceCounter();
+    private final TreeMap<Long, OwnerSession> sessions = new TreeMap<>();
+    private final Host host = new Host();
+    private final LockTable locks = new LockTable(false, host);
+    private final LockTable leaderships = new LockTable(true, host);
+    private final RequestNumbers requestNumbers = new RequestNumbers(this::names);
+    private final JobMemory jobs = new JobMemory(host);
+    private final CopyOnWriteArrayList<StateListener> listeners = new CopyOnWriteArrayList<>();
+    private SortedTree entries = SortedTree.empty();
+    private long lastGrantIndex;
+    private volatile boolean takesBatches;
+
+    /** What the names and the jobs need. */
+    private final class Host implements LockTable.Host, JobMemory.Host {
+        private Instant now = Instant.EPOCH;
+        private Rules rules = Rules.FIRST;
+        private long index;
+
+        @Override
+        public void requireRoom(int nameBytes) {
+            if (locks.requests() + leaderships.requests() >= Limits.MAX_REQUESTS) {
+                throw new RaftException.Rejected("the group has " + Limits.MAX_REQUESTS
+                        + " locks and requests for locks, and takes no more: release some");
+            }
+            long held = locks.nameBytes() + leaderships.nameBytes();
+            if (rules != Rules.FIRST && nameBytes > 0 && held + nameBytes > Limits.MAX_NAME_BYTES) {
+                throw new RaftException.Rejected("the names of the locks and leaderships that are held take " + held
+                        + " of " + Limits.MAX_NAME_BYTES + " bytes: release some, or use shorter names");
+            }
+        }
+
+        @Override
+        public long nextFence() {
+            return nextNumber();
+        }
+
+        @Override
+        public long nextNumber() {
+            return numbers.next(now, rules);
+        }
+
+        @Override
+        public void granted(Request request, long fence) {
+            lastGrantIndex = index;
+            listeners.forEach(each -> each.granted(request, fence));
+        }
+
+        @Override
+        public void released(long fence) {
+            jobs.lockReleased(fence);
+        }
+
+        @Override
+        public long millis() {
+            return now.toEpochMilli();
+        }
+
+        @Override
+        public boolean isHeld(String lock, long fence) {
+            LockTable.Holding held = locks.get(lock);
+            return held != null && held.fence() == fence;
+        }
+
+        @Override
+        public boolean hasLeader(String leadership) {
+            return leaderships.get(leadership) != null;
+        }
+
+        @Override
+        public void jobChanged(String id) {
+            listeners.forEach(each -> each.jobChanged(id));
+        }
+    }
+
+    /** On the apply thread, or before the node starts. May be asked for once more. */
+    public void listen(StateListener listener) {
+        listeners.addIfAbsent(listener);
+    }
+
+    public FenceCounter numbers() {
+        return numbers;
+    }
+
+    /** By their ids, in order. */
+    public Map<Long, OwnerSession> sessions() {
+        return sessions;
+    }
+
+    public JobMemory jobs() {
+        return jobs;
+    }
+
+    public LockTable names(Kind kind) {
+        return switch (kind) {
+            case LOCK -> locks;
+            case LEADERSHIP -> leaderships;
+            case UNRECOGNIZED ->
+                throw new IllegalStateException(
+                        "the coordination has a kind of names that this version does not know: run that of the other members");
+        };
+    }
+
+    /** Gives each request that has a name, with the fence. */
+    public void forEachOwner(ObjLongConsumer<Request> told) {
+        for (LockTable names : List.of(locks, leaderships)) {
+            names.all().values().forEach(held -> told.accept(held.owner(), held.fence()));
+        }
+    }
+
+    /** The instances of the application whose sessions live. */
+    public SortedSet<String> instances() {
+        SortedSet<String> found = new TreeSet<>();
+        sessions.values().stream()
+                .filter(session -> !session.client())
+                .forEach(session -> found.add(session.instance()));
+        return found;
+    }
+
+    /** The instance that has the leadership. */
+    public Optional<String> leader(String name) {
+        LockTable.Holding held = leaderships.get(name);
+        OwnerSession owner = held == null ? null : sessions.get(held.owner().session());
+        return Optional.ofNullable(owner).map(OwnerSession::instance);
+    }
+
+    /** The keys and values of all shared maps. Immutable, so it may leave the apply thread. */
+    public SortedTree entries() {
+        return entries;
+    }
+
+    void setEntry(ByteString key, Versioned value) {
+        entries = entries.with(key, value);
+    }
+
+    public long hash() {
+        return StateHash.of(this);
+    }
+
+    @Override
+    public int version() {
+        return Rules.LATEST_VERSION;
+    }
+
+    @Override
+    public int wantedVersion() {
+        return jobs.wantedVersion();
+    }
+
+    @Override
+    public Codec<Command> commandCodec() {
+        return COMMANDS;
+    }
+
+    @Override
+    public Codec<Result> resultCodec() {
+        return RESULTS;
+    }
+
+    @Override
+    public Result apply(Committed<Command> entry) {
+        host.now = entry.time();
+        host.rules = Rules.of(entry.version());
+        host.index = entry.index();
+        takesBatches = host.rules != Rules.FIRST;
+        jobs.beforeEntry();
+        return apply(entry.command());
+    }
+
+    private Result apply(Command command) {
+        return switch (command.getChangeCase()) {
+            case OPEN -> open(command.getOpen());
+            case BEAT -> beat(command.getBeat().getSession());
+            case END -> end(command.getEnd());
+            case ACQUIRE -> acquire(command.getAcquire());
+            case RELEASE -> release(command.getRelease());
+            case PUT -> put(command.getPut());
+            case JOB -> host.rules == Rules.FIRST ? Results.FIRST_RULES : jobs.apply(command.getJob(), host.rules);
+            case FREE -> host.rules == Rules.FIRST ? Results.FIRST_RULES : free(command.getFree());
+            case BATCH -> takesBatches ? Batches.apply(command.getBatch(), this::apply) : Results.FIRST_RULES;
+            case CHANGE_NOT_SET -> throw unknown(command);
+        };
+    }
+
+    /** A replica of a later version would do what the command asks for, and the two would differ from here on. So this one halts. */
+    private static RuntimeException unknown(Command command) {
+        return command.getUnknownFields().asMap().isEmpty()
+                ? new RaftException.Rejected("the command asks for nothing")
+                : new IllegalStateException(
+                        "the coordination has a command that this version does not know: run that of the"
+                                + " other members");
+    }
+
+    private Result open(Open open) {
+        requireLength("the id of an instance", open.getInstance());
+        int millis = open.getSessionMillis();
+        if (millis < Limits.MIN_SESSION_MILLIS || millis > Limits.MAX_SESSION_MILLIS) {
+            throw new RaftException.Rejected("a session lasts " + Limits.MIN_SESSION_MILLIS + " to "
+                    + Limits.MAX_SESSION_MILLIS + " ms without a heartbeat, got " + Integer.toUnsignedString(millis));
+        }
+        int most = host.rules == Rules.FIRST ? Limits.FIRST_MAX_SESSIONS : Limits.MAX_SESSIONS;
+        if (sessions.size() >= most) {
+            throw new RaftException.Rejected(
+                    "the group has " + most + " sessions, and takes no more until some have ended");
+        }
+        long id = host.nextNumber();
+        long caller = host.rules == Rules.FIRST ? 0 : open.getCaller();
+        sessions.put(id, new OwnerSession(id, open.getInstance(), millis, open.getClient(), 0, caller));
+        changed();
+        return done(id);
+    }
+
+    private Result beat(long id) {
+        OwnerSession session = sessions.get(id);
+        if (session == null || session.isRevoked()) {
+            return id == 0 ? Results.inForce(host.rules) : answer(Outcome.NO_SESSION, 0);
+        }
+        if (session.beat() >= JobMemory.BEATS_BEFORE_EXPIRY) {
+            jobs.expire();
+        }
+        return done(session.countBeat());
+    }
+
+    /** The lock stays held. The holder trusts its last confirmed heartbeat, so only the end of its session may pass the lock on. */
+    private Result free(Free free) {
+        LockTable.Holding held = locks.get(free.getName());
+        OwnerSession session = held == null || held.fence() != free.getFence()
+                ? null
+                : sessions.get(held.owner().session());
+        if (session == null) {
+            return refused(Reason.OVER, host.rules);
+        }
+        session.revoke();
+        jobs.freed().add(free.getFence());
+        locks.stopWaiting(session.id());
+        leaderships.stopWaiting(session.id());
+        return done(session.id());
+    }
+
+    private Result end(End end) {
+        OwnerSession session = sessions.get(end.getSession());
+        if (session == null) {
+            return answer(Outcome.NO_SESSION, 0);
+        }
+        if (host.rules != Rules.FIRST && end.hasSilence() && end.getSilence().getBeat() == session.beat()) {
+            session.noteSilence(end.getSilence().getMillis());
+        }
+        if (end.hasBeat() && end.getBeat() != session.beat()) { // it lives, as its proposer did not know
+            return answer(Outcome.REFUSED, session.beat());
+        }
+        long id = session.id();
+        sessions.remove(id);
+        locks.stopWaiting(id);
+        leaderships.stopWaiting(id);
+        locks.release(id);
+        leaderships.release(id);
+        listeners.forEach(each -> each.ended(id));
+        changed();
+        return done(session.beat());
+    }
+
+    private Result acquire(Acquire acquire) {
+        requireLength("the name of a " + word(acquire.getKind()), acquire.getName());
+        OwnerSession session = sessions.get(acquire.getSession());
+        if (session == null || session.isRevoked()) {
+            return answer(Outcome.NO_SESSION, 0);
+        }
+        if (session.closed().contains(acquire.getRequest())) {
+            return refused(Reason.OVER, host.rules);
+        }
+        LockTable names = names(acquire.getKind());
+        Request request = new Request(session.id(), acquire.getRequest());
+        String mistake = requestNumbers.whyNotAcquire(session, acquire, host.rules);
+        if (mistake != null) {
+            return Results.mistake(mistake);
+        }
+        long fence = names.acquire(request, acquire.getName(), !acquire.getIfFree());
+        requestNumbers.markUsed(session, request.number(), host.rules);
+        if (fence != 0) {
+            changed(acquire.getKind());
+            return done(fence);
+        }
+        if (acquire.getIfFree()) {
+            names.release(request, acquire.getName()); // it may have waited before
+            requestNumbers.close(session, request.number(), host.rules);
+            listeners.forEach(each -> each.closed(request)); // it may still wait on another member
+            return refused(Reason.TAKEN, host.rules);
+        }
+        changed(acquire.getKind()); // the owner of a job may move it to this session
+        return answer(Outcome.WAITING, 0);
+    }
+
+    private Result release(Release release) {
+        OwnerSession session = sessions.get(release.getSession());
+        if (session == null) {
+            return answer(Outcome.NO_SESSION, 0);
+        }
+        String mistake = requestNumbers.whyNotRelease(release, host.rules);
+        if (mistake != null) {
+            return Results.mistake(mistake);
+        }
+        requestNumbers.close(session, release.getRequest(), host.rules); // first, since version 1 may refuse
+        Request request = new Request(session.id(), release.getRequest());
+        names(release.getKind()).release(request, release.getName());
+        listeners.forEach(each -> each.closed(request));
+        changed(release.getKind());
+        return done(0);
+    }
+
+    private Result put(Put put) {
+        requireLength("a key, with the prefix of its map,", put.getKey());
+        byte[] key = put.getKeyBytes().toByteArray();
+        Versioned current = entries.get(key);
+        long revision = current == null ? 0 : current.revision();
+        if (put.hasRevision() && put.getRevision() != revision) {
+            return answer(Outcome.CHANGED, revision);
+        }
+        if (put.hasValue()) {
+            requireRoomInMap(key, put.getValue());
+            setEntry(put.getKeyBytes(), new Versioned(put.getValue(), host.nextNumber()));
+        } else {
+            entries = entries.without(key);
+            host.nextNumber();
+        }
+        listeners.forEach(each -> each.entryChanged(put.getKey()));
+        return done(numbers.latest());
+    }
+
+    private void requireRoomInMap(byte[] key, ByteString value) {
+        if (value.size() > Limits.MAX_VALUE_BYTES) {
+            throw new RaftException.Rejected(
+                    "the value has " + value.size() + " bytes, and may have " + Limits.MAX_VALUE_BYTES);
+        }
+        if (entries.bytes() + entries.growth(key, value) > Limits.MAX_MAP_BYTES) {
+            throw new RaftException.Rejected(
+                    "the shared map is full: it has " + entries.bytes() + " of " + Limits.MAX_MAP_BYTES + " bytes");
+        }
+    }
+
+    /**
+     * All sessions end. An owner that still runs knows of grants that this state has lost, and would keep a lock that the group gives to
+     * somebody else.
+     */
+    @Override
+    public void begunAnew(int version) {
+        if (Rules.of(version) != Rules.FIRST && numbers.latest() != 0) {
+            jobs.beginAnew();
+        }
+        numbers.leap();
+        locks.clear();
+        leaderships.clear();
+        List<Long> ended = List.copyOf(sessions.keySet());
+        sessions.clear();
+        listeners.forEach(each -> ended.forEach(each::ended));
+        changed();
+    }
+
+    @Override
+    public void timeSetBack(Instant time) {
+        jobs.timeSetBack(time.toEpochMilli());
+    }
+
+    @Override
+    public Flux<ByteBuffer> snapshot() {
+        return Flux.fromIterable(new StateWriter(this).write());
+    }
+
+    @Override
+    public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+        return Mono.defer(() -> {
+            StateReader reader = new StateReader(this);
+            return snapshot.doOnNext(reader::add).then(Mono.fromRunnable(() -> {
+                reader.end();
+                listeners.forEach(each -> each.replaced(this));
+            }));
+        });
+    }
+
+    /** Everything as in a new group. */
+    void clear() {
+        numbers.restore(0, true);
+        sessions.clear();
+        locks.clear();
+        leaderships.clear();
+        jobs.clear();
+        takesBatches = false;
+        entries = SortedTree.empty();
+    }
+
+    /** Whoever chooses discovery accepts that this state is lost with the last instance. */
+    @Override
+    public boolean acceptsLoss() {
+        return true;
+    }
+
+    @Override
+    public boolean needsOneThread() {
+        return false;
+    }
+
+    /** A waiter learns of its grant from its own replica. */
+    @Override
+    public long awaitedIndex() {
+        return lastGrantIndex;
+    }
+
+    /** Whether the latest entry had rules that know batches. On any thread. */
+    public boolean takesBatches() {
+        return takesBatches;
+    }
+
+    /** Locks change too often to tell everybody, and nobody asks who has one. */
+    private void changed(Kind kind) {
+        if (kind == Kind.LEADERSHIP) {
+            changed();
+        }
+    }
+
+    private void changed() {
+        listeners.forEach(StateListener::changed);
+    }
+
+    static String word(Kind kind) {
+        return kind == Kind.LEADERSHIP ? "leadership" : "lock";
+    }
+
+    static void requireLength(String what, String text) {
+        if (text.isEmpty() || text.length() > Limits.MAX_NAME) {
+            throw new RaftException.Rejected(
+                    what + " has 1 to " + Limits.MAX_NAME + " characters, got " + text.length());
+        }
+    }
+}

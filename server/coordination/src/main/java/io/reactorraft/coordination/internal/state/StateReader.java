@@ -1,0 +1,103 @@
+package io.reactorraft.coordination.internal.state;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.coordination.internal.state.LockTable.Request;
+import io.reactorraft.coordination.proto.SnapshotHeader;
+import io.reactorraft.coordination.proto.SnapshotPart;
+import io.reactorraft.coordination.proto.StoredHolding;
+import io.reactorraft.coordination.proto.StoredSession;
+import io.reactorraft.coordination.store.Versioned;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads what {@link StateWriter} wrote into a state, which it empties first. A snapshot without a byte is that of a group that had no
+ * coordination yet. On the apply thread.
+ */
+final class StateReader {
+    private final CoordinationState state;
+    private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
+    private int sessions;
+    private int holdings;
+    private int entries;
+
+    StateReader(CoordinationState state) {
+        this.state = state;
+        state.clear();
+    }
+
+    void add(ByteBuffer buffer) {
+        SnapshotPart part = parse(buffer);
+        if (part.hasHeader()) {
+            header = part.getHeader();
+            if (header.getFormat() != StateWriter.FORMAT) {
+                throw new IllegalStateException("the snapshot has format " + header.getFormat()
+                        + " of the coordination, and this version knows " + StateWriter.FORMAT
+                        + ": run the version of the other members");
+            }
+            state.numbers().restore(header.getNumber(), header.getLeaps());
+            state.jobs().restore(header.getJobsSince(), header.getJobsBeginAnew());
+        }
+        part.getSessionsList().forEach(this::add);
+        part.getHoldingsList().forEach(this::add);
+        part.getEntriesList()
+                .forEach(stored ->
+                        state.setEntry(stored.getKeyBytes(), new Versioned(stored.getValue(), stored.getRevision())));
+        part.getJobsList().forEach(state.jobs()::restore);
+        sessions += part.getSessionsCount();
+        holdings += part.getHoldingsCount();
+        entries += part.getEntriesCount();
+    }
+
+    /** All buffers were there. */
+    void end() {
+        if (sessions != header.getSessions() || holdings != header.getHoldings() || entries != header.getEntries()) {
+            throw new IllegalStateException("the snapshot of the coordination is damaged: it should have "
+                    + header.getSessions() + " sessions, " + header.getHoldings() + " held names and "
+                    + header.getEntries()
+                    + " entries, and has " + sessions + ", " + holdings + " and " + entries);
+        }
+        if (state.jobs().all().size() != header.getJobs()) {
+            throw new IllegalStateException("the snapshot of the coordination is damaged: it should have "
+                    + header.getJobs() + " jobs, and has " + state.jobs().all().size());
+        }
+    }
+
+    private void add(StoredSession stored) {
+        OwnerSession session = new OwnerSession(
+                stored.getId(),
+                stored.getInstance(),
+                stored.getSessionMillis(),
+                stored.getClient(),
+                stored.getBeat(),
+                stored.getCaller());
+        session.noteSilence(stored.getSilentMillis());
+        if (stored.getRevoked()) {
+            session.revoke();
+        }
+        session.closed().restore(stored.getClosedList());
+        state.sessions().put(session.id(), session);
+    }
+
+    private void add(StoredHolding stored) {
+        List<Request> requests = new ArrayList<>();
+        for (int i = 0; i + 1 < stored.getRequestsCount(); i += 2) {
+            requests.add(new Request(stored.getRequests(i), stored.getRequests(i + 1)));
+        }
+        if (requests.isEmpty()) {
+            throw new IllegalStateException(
+                    "the snapshot of the coordination is damaged: nobody holds '" + stored.getName() + "'");
+        }
+        state.names(stored.getKind()).restore(stored.getName(), stored.getFence(), requests);
+    }
+
+    private static SnapshotPart parse(ByteBuffer buffer) {
+        try {
+            return SnapshotPart.parseFrom(buffer);
+        } catch (InvalidProtocolBufferException unreadable) {
+            throw new IllegalStateException(
+                    "the snapshot of the coordination is damaged: a buffer cannot be read", unreadable);
+        }
+    }
+}

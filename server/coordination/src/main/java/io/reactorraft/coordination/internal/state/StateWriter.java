@@ -1,0 +1,115 @@
+package io.reactorraft.coordination.internal.state;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.reactorraft.coordination.internal.state.LockTable.Holding;
+import io.reactorraft.coordination.internal.state.LockTable.Request;
+import io.reactorraft.coordination.proto.Kind;
+import io.reactorraft.coordination.proto.SnapshotHeader;
+import io.reactorraft.coordination.proto.SnapshotPart;
+import io.reactorraft.coordination.proto.StoredEntry;
+import io.reactorraft.coordination.proto.StoredHolding;
+import io.reactorraft.coordination.proto.StoredJob;
+import io.reactorraft.coordination.proto.StoredSession;
+import io.reactorraft.coordination.store.StoreView;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes the state into buffers for a snapshot. {@link StateReader} reads them. On the apply thread. */
+final class StateWriter {
+    static final int FORMAT = 1;
+
+    /** A buffer ends after the record that takes it to this size. */
+    private static final int BUFFER_BYTES = 64 * 1024;
+
+    private final CoordinationState state;
+    private final List<ByteBuffer> buffers = new ArrayList<>();
+    private SnapshotPart.Builder part = SnapshotPart.newBuilder();
+    private int bytes;
+
+    StateWriter(CoordinationState state) {
+        this.state = state;
+    }
+
+    List<ByteBuffer> write() {
+        FenceCounter numbers = state.numbers();
+        part.setHeader(SnapshotHeader.newBuilder()
+                .setFormat(FORMAT)
+                .setNumber(numbers.latest())
+                .setLeaps(numbers.leaps())
+                .setSessions(state.sessions().size())
+                .setHoldings(state.names(Kind.LOCK).all().size()
+                        + state.names(Kind.LEADERSHIP).all().size())
+                .setEntries(state.entries().size())
+                .setJobs(state.jobs().all().size())
+                .setJobsSince(state.jobs().since())
+                .setJobsBeginAnew(state.jobs().beginsAnew()));
+        state.sessions().values().forEach(this::add);
+        for (Kind kind : List.of(Kind.LOCK, Kind.LEADERSHIP)) {
+            state.names(kind).all().forEach((name, holding) -> add(kind, name, holding));
+        }
+        state.entries().under(ByteString.EMPTY).forEach(this::add);
+        state.jobs().all().values().forEach(this::add);
+        flush();
+        return buffers;
+    }
+
+    private void add(OwnerSession session) {
+        StoredSession stored = StoredSession.newBuilder()
+                .setId(session.id())
+                .setInstance(session.instance())
+                .setSessionMillis(session.millis())
+                .setBeat(session.beat())
+                .setClient(session.client())
+                .setCaller(session.caller())
+                .setSilentMillis(session.silentMillis())
+                .setRevoked(session.isRevoked())
+                .addAllClosed(session.closed().ranges())
+                .build();
+        part.addSessions(stored);
+        count(stored);
+    }
+
+    private void add(Kind kind, String name, Holding holding) {
+        StoredHolding.Builder stored =
+                StoredHolding.newBuilder().setKind(kind).setName(name).setFence(holding.fence());
+        add(stored, holding.owner());
+        holding.waiting().forEach(request -> add(stored, request));
+        StoredHolding built = stored.build();
+        part.addHoldings(built);
+        count(built);
+    }
+
+    private static void add(StoredHolding.Builder stored, Request request) {
+        stored.addRequests(request.session()).addRequests(request.number());
+    }
+
+    private void add(StoreView.Entry entry) {
+        StoredEntry stored = StoredEntry.newBuilder()
+                .setKeyBytes(entry.key())
+                .setValue(entry.value().value())
+                .setRevision(entry.value().revision())
+                .build();
+        part.addEntries(stored);
+        count(stored);
+    }
+
+    private void add(StoredJob job) {
+        part.addJobs(job);
+        count(job);
+    }
+
+    private void count(MessageLite record) {
+        bytes += record.getSerializedSize();
+        if (bytes >= BUFFER_BYTES) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        buffers.add(ByteBuffer.wrap(part.build().toByteArray()));
+        part = SnapshotPart.newBuilder();
+        bytes = 0;
+    }
+}

@@ -1,0 +1,66 @@
+package io.reactorraft.coordination.internal.threads;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * The threads that cancel work which has lost its lock or leadership. A task takes an idle thread or starts a new one. At the limit, tasks
+ * wait for the first thread that comes free. {@code boundedElastic} would bind each task to one thread, which may be blocked.
+ */
+public final class CancelThreads {
+    /** So many calls of {@code cancel()} may block before the next call has to wait. */
+    public static final int MAX_THREADS = 1_000;
+
+    private static final long IDLE_SECONDS = 1;
+
+    private CancelThreads() {}
+
+    /** Idle threads end by themselves. A running task is never interrupted. */
+    public static Scheduler start(String instance, int maxThreads) {
+        return Schedulers.fromExecutor(pool("raft-cancel-" + instance, maxThreads));
+    }
+
+    /** The same threads under another name. */
+    public static Executor pool(String name, int maxThreads) {
+        HandOver queue = new HandOver();
+        Executor pool = new ThreadPoolExecutor(
+                0,
+                maxThreads,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                queue,
+                task -> daemon(task, name),
+                (task, full) -> queue.enqueue(task));
+        return task -> submit(pool, task);
+    }
+
+    /** Takes the pool's own lock for a moment, which {@code BlockHoundRules} allows by this method's name. */
+    private static void submit(Executor pool, Runnable task) {
+        pool.execute(task);
+    }
+
+    private static Thread daemon(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Refuses an offer unless a thread is idle, which makes the pool start a thread. */
+    private static final class HandOver extends LinkedTransferQueue<Runnable> {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public boolean offer(Runnable task) {
+            return tryTransfer(task);
+        }
+
+        /** On Java 21.0.2, {@code add} calls {@link #offer} and would drop the task (JDK-8323659). */
+        void enqueue(Runnable task) {
+            super.offer(task);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.reactorraft.coordination.internal.threads;
+
+import java.time.Duration;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import reactor.core.scheduler.NonBlocking;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.retry.Retry;
+
+/**
+ * Where the code of the coordination runs.
+ *
+ * @param owner one thread, which keeps the session alive and judges it. No code of the application runs there
+ * @param signals runs the application's work, and tells it how a hold has ended
+ * @param cancels cancels work that has lost its name; a task may block, and delays no other task
+ * @param nanoTime never falls, whatever becomes of the clock of the machine
+ */
+public record Workers(Scheduler owner, Scheduler signals, Scheduler cancels, LongSupplier nanoTime) {
+    private static final long IDLE_SECONDS = 10;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    /** For work whose {@code cancel()} never blocks. */
+    public Workers(Scheduler owner, Scheduler signals, LongSupplier nanoTime) {
+        this(owner, signals, signals, nanoTime);
+    }
+
+    /** The threads end by themselves once nothing is left to do. */
+    public static Workers start(String instance) {
+        ScheduledThreadPoolExecutor executor =
+                new ScheduledThreadPoolExecutor(1, work -> new OwnerThread(work, instance));
+        executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        executor.setRemoveOnCancelPolicy(true);
+        return new Workers(
+                Schedulers.fromExecutorService(executor),
+                Schedulers.parallel(),
+                CancelThreads.start(instance, CancelThreads.MAX_THREADS),
+                System::nanoTime);
+    }
+
+    /** Tries again for ever, with a pause. */
+    public Retry retry() {
+        return Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY).scheduler(owner);
+    }
+
+    private static final class OwnerThread extends Thread implements NonBlocking {
+        OwnerThread(Runnable work, String instance) {
+            super(work, "raft-coordination-" + instance);
+            setDaemon(true);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.reactorraft.coordination.internal.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.reactorraft.coordination.ModelGroup.Program;
+import io.reactorraft.coordination.internal.job.JobApplication.Flaw;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.proto.StoredJob;
+import io.reactorraft.harness.Campaigns;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** No firing begins twice, and none vanishes, whatever happens: see {@link JobSeed}. */
+class JobSimulationTest {
+    /** Seeds after which a fault must have been noticed. */
+    private static final int ENOUGH = 300;
+
+    @Test
+    void jobsKeepTheirPromises() {
+        run(1, 60, CoordinationState::apply);
+    }
+
+    /** {@code jobs.first} and {@code jobs.seeds} choose the seeds. */
+    @Test
+    @Tag("campaign")
+    void jobsKeepTheirPromisesOverManySeeds() {
+        long first = Long.getLong("jobs.first", 1_000);
+        long seeds = Long.getLong("jobs.seeds", Campaigns.share(2_000, 1));
+        run(first, first + seeds - 1, CoordinationState::apply);
+    }
+
+    @Test
+    void aSeedGivesTheSameRunEachTime() {
+        assertThat(fingerprint()).isEqualTo(fingerprint());
+    }
+
+    private static int fingerprint() {
+        AtomicInteger hash = new AtomicInteger();
+        run(1, 10, (state, entry) -> {
+            hash.set(Objects.hash(hash.get(), entry.time(), entry.command()));
+            return state.apply(entry);
+        });
+        return hash.get();
+    }
+
+    @Test
+    void aGroupThatMakesUpForFiringsAfterARestoreIsNoticed() {
+        Program faulty = (state, entry) -> {
+            state.jobs().restore(0, false);
+            return state.apply(entry);
+        };
+        assertThatThrownBy(() -> run(1, ENOUGH, faulty)).hasMessageContaining("begins twice");
+    }
+
+    @Test
+    void aGroupThatDropsOverdueFiringsInSilenceIsNoticed() {
+        Program faulty = (state, entry) -> {
+            for (StoredJob job : List.copyOf(state.jobs().all().values())) {
+                if (job.getId().equals("poll") && job.getNext() < entry.time().toEpochMilli() - 4_000) {
+                    state.jobs()
+                            .restore(job.toBuilder()
+                                    .setRevision(job.getRevision() + 1)
+                                    .setNext(job.getNext() + 2_000)
+                                    .build());
+                }
+            }
+            return state.apply(entry);
+        };
+        assertThatThrownBy(() -> run(1, ENOUGH, faulty)).hasMessageContaining("job 'poll'");
+    }
+
+    /** Seeds with planned restarts alone, and a job of every two seconds. */
+    @ParameterizedTest
+    @CsvSource({
+        "CLAIMS_BEFORE_IT_HAS_THE_THREAD, whose method was never called",
+        "RUNS_BEFORE_IT_IS_READY, is not ready",
+        "STANDS_BEFORE_IT_IS_READY, is overdue",
+        "STANDS_FOR_A_JOB_THAT_IT_LACKS, is overdue"
+    })
+    void anInstanceThatClaimsOrStandsTooSoonIsNoticed(Flaw flaw, String violation) {
+        assertThatThrownBy(() ->
+                        IntStream.rangeClosed(1, ENOUGH).forEach(i -> run(10L * i, CoordinationState::apply, flaw)))
+                .hasMessageContaining(violation);
+    }
+
+    private static void run(long from, long to, Program program) {
+        for (long seed = from; seed <= to; seed++) {
+            run(seed, program, Flaw.NONE);
+        }
+    }
+
+    private static void run(long seed, Program program, Flaw flaw) {
+        try {
+            new JobSeed(seed, program, flaw).run();
+        } catch (AssertionError violation) {
+            throw new AssertionError("seed " + seed + ": " + violation.getMessage(), violation);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.reactorraft.coordination.internal.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.store.Digest;
+import org.junit.jupiter.api.Test;
+
+/** While version 1 is in force, a replica does exactly what one of commit {@code 5d91a31c} does. */
+class FirstRulesTest {
+    /** What {@link #replay} gives with the classes of that commit. Never change it. */
+    private static final long OF_THE_RELEASE = 571033589905273258L;
+
+    @Test
+    void aLogGivesTheAnswersSnapshotsAndHashesOfTheRelease() {
+        assertThat(replay()).isEqualTo(OF_THE_RELEASE);
+    }
+
+    private static long replay() {
+        RandomLog log = new RandomLog(1);
+        CoordinationState state = new CoordinationState();
+        Digest all = Digest.of(1);
+        for (int i = 1; i <= 60_000; i++) {
+            all.add(RandomLog.answer(state, log.next(1, state)));
+            if (i % 5_000 == 0) {
+                all.add(state.hash());
+                state.snapshot().map(ByteString::copyFrom).doOnNext(all::add).blockLast();
+                state = RandomLog.restored(state);
+            }
+            if (i == 100 || i == 55_000) { // in a young group, and in an old one
+                state.begunAnew(1);
+            }
+        }
+        return all.value();
+    }
+}

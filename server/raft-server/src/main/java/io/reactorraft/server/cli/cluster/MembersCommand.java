@@ -1,0 +1,18 @@
+package io.reactorraft.server.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.server.cli.remote.ClientCommand;
+import io.reactorraft.server.cli.remote.Endpoints;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+
+/** {@code members}: as {@code member list}. */
+@Command(name = "members", sortOptions = false, description = "Shows the members, as whoever answers knows them.")
+public final class MembersCommand extends ClientCommand {
+
+    @Override
+    public Integer call() throws IOException {
+        JsonNode members = ask(Endpoints.Request.get("/v1/members"));
+        return show(members, MemberCommand.table(members));
+    }
+}

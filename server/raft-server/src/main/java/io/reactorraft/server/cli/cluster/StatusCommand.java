@@ -1,0 +1,164 @@
+package io.reactorraft.server.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.server.cli.console.ExitCode;
+import io.reactorraft.server.cli.console.RequestFailedException;
+import io.reactorraft.server.cli.console.Table;
+import io.reactorraft.server.cli.options.FlagValues;
+import io.reactorraft.server.cli.remote.ClientCommand;
+import io.reactorraft.server.cli.remote.Endpoints;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code status}: the cluster as its leader sees it, or, where none is known, as whoever answers does. */
+@Command(name = "status", sortOptions = false, description = "Shows the members, and who leads.")
+public final class StatusCommand extends ClientCommand {
+
+    @Option(
+            names = "--check",
+            fallbackValue = FlagValues.YES,
+            description =
+                    "Exit 1 unless a leader is known, every member is alive, none copies a snapshot, and none raises an alarm.")
+    private boolean check;
+
+    @Override
+    public Integer call() {
+        Endpoints endpoints = new Endpoints(client);
+        JsonNode status = best(endpoints);
+        if (status == null) {
+            throw new RequestFailedException(
+                    check || endpoints.isRefused() ? ExitCode.REFUSED : ExitCode.NOT_APPLIED,
+                    "no endpoint tells its status: " + endpoints.silence());
+        }
+        List<String> alarms = check || !client.json() ? alarms(endpoints, status) : List.of();
+        root.out.print(client.json() ? status + System.lineSeparator() : table(status, alarms));
+        String wrong = check ? wrong(status, alarms) : null;
+        if (wrong == null) {
+            return ExitCode.DONE;
+        }
+        root.err.println("raft-server status: " + wrong);
+        return ExitCode.REFUSED;
+    }
+
+    /** The leader's, at an endpoint or where a member says that it is. */
+    private static @Nullable JsonNode best(Endpoints endpoints) {
+        JsonNode found = null;
+        for (URI member : endpoints.members()) {
+            JsonNode status = endpoints.ask(member, "/v1/status");
+            if (status == null) {
+                continue;
+            }
+            if (status.path("role").asText().equals("leader")) {
+                return status;
+            }
+            found = found == null ? status : found;
+        }
+        JsonNode leaders = found == null ? null : ofTheLeader(endpoints, found);
+        return leaders == null ? found : leaders;
+    }
+
+    private static @Nullable JsonNode ofTheLeader(Endpoints endpoints, JsonNode status) {
+        for (JsonNode member : status.path("members")) {
+            if (member.path("id").asText().equals(status.path("leader").asText(null))) {
+                return of(member, endpoints);
+            }
+        }
+        return null;
+    }
+
+    /** What a member tells of itself, if its address for clients is known. */
+    private static @Nullable JsonNode of(JsonNode member, Endpoints endpoints) {
+        if (!member.path("http").isTextual()) {
+            return null;
+        }
+        URI told = URI.create(member.path("http").asText());
+        // A token that went over TLS does not go on without it.
+        boolean asSafe = told.getScheme().equals(endpoints.members().get(0).getScheme());
+        return asSafe ? endpoints.ask(told, "/v1/status") : null;
+    }
+
+    /** Those of all members: one in trouble gives up leadership, and then it alone knows why. */
+    private static List<String> alarms(Endpoints endpoints, JsonNode status) {
+        List<String> all = new ArrayList<>();
+        Set<JsonNode> known = new HashSet<>();
+        for (JsonNode alarm : status.path("alarms")) {
+            known.add(alarm);
+            all.add(alarm.path("message").asText());
+        }
+        for (JsonNode member : status.path("members")) {
+            String id = member.path("id").asText();
+            boolean mayAnswer = member.path("active").asBoolean(true)
+                    && !id.equals(status.path("id").asText());
+            JsonNode own = mayAnswer ? of(member, endpoints) : null;
+            if (own != null) {
+                for (JsonNode alarm : own.path("alarms")) {
+                    if (known.add(alarm)) { // each names its node, so this is no other one's
+                        all.add(id + ": " + alarm.path("message").asText());
+                    }
+                }
+            }
+        }
+        return all;
+    }
+
+    private static String table(JsonNode status, List<String> alarms) {
+        String seen = "cluster " + status.path("clusterId").asText()
+                + ", leader " + status.path("leader").asText("none")
+                + ", term " + status.path("term").asLong()
+                + ", revision " + status.path("revision").asLong()
+                + ", seen by " + status.path("id").asText() + "\n";
+        Table table = new Table("MEMBER", "ROLE", "ALIVE", "MATCH", "STATE", "PEERS AT", "CLIENTS AT");
+        for (JsonNode member : status.path("members")) {
+            boolean leads =
+                    member.path("id").asText().equals(status.path("leader").asText(null));
+            String voting = member.path("voter").asBoolean() ? "voter" : "learner";
+            table.row(
+                    member.path("id").asText(),
+                    leads ? "leader" : voting,
+                    member.path("active").isNull() ? "-" : member.path("active").asBoolean() ? "yes" : "NO",
+                    member.path("match").asText("-"),
+                    member.path("state").asText("-"),
+                    member.path("address").asText(),
+                    member.path("http").asText("-"));
+        }
+        StringBuilder text = new StringBuilder(seen).append(table.text());
+        for (JsonNode part : status.path("parts")) {
+            List<String> missing = new ArrayList<>();
+            part.path("heldUpBy").forEach(member -> missing.add(member.asText()));
+            if (!missing.isEmpty()) {
+                text.append("Locks begin once these members run this version, or are removed: ")
+                        .append(String.join(", ", missing))
+                        .append('\n');
+            }
+        }
+        alarms.forEach(alarm -> text.append("ALARM ").append(alarm).append('\n'));
+        return text.toString();
+    }
+
+    private static @Nullable String wrong(JsonNode status, List<String> alarms) {
+        if (!alarms.isEmpty()) {
+            return alarms.get(0);
+        }
+        if (!status.path("role").asText().equals("leader")) {
+            String leader = status.path("leader").asText(null);
+            return leader == null
+                    ? "there is no leader"
+                    : leader + " leads, and did not tell who is alive: name its address in --endpoints";
+        }
+        for (JsonNode member : status.path("members")) {
+            if (!member.path("active").asBoolean()) {
+                return member.path("id").asText() + " is not heard from";
+            }
+            if (member.path("state").asText().equals("snapshot")) {
+                return member.path("id").asText() + " copies a snapshot";
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,5 @@
+/** The commands that show and change a running cluster: status, members, leadership, settings, snapshots and backups. */
+@NullMarked
+package io.reactorraft.server.cli.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,87 @@
+package io.reactorraft.server.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.cli.console.ExitCode;
+import io.reactorraft.server.cli.console.Table;
+import io.reactorraft.server.cli.remote.ClientCommand;
+import io.reactorraft.server.cli.remote.Endpoints;
+import io.reactorraft.server.cli.remote.EventLines;
+import io.reactorraft.server.cli.remote.KeyPath;
+import io.reactorraft.server.cli.remote.ResumedStream;
+import io.reactorraft.server.text.SettingText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code watch}: changes as they come, until it is stopped; a lost stream is resumed where it broke off. */
+@Command(
+        name = "watch",
+        sortOptions = false,
+        description = "Shows changes under a prefix as they come. Ctrl-C ends it.")
+public final class WatchCommand extends ClientCommand {
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "What their keys begin with.")
+    private String prefix = "";
+
+    @Option(names = "--from", paramLabel = "REVISION", description = "From this one on. Default: from now on.")
+    private @Nullable Long from;
+
+    @Option(names = "--count", paramLabel = "N", description = "Ends after so many. Default: never.")
+    private long count = Long.MAX_VALUE;
+
+    private long shown;
+
+    @Override
+    public Integer call() throws IOException {
+        if (count > 0) {
+            Endpoints endpoints = new Endpoints(client);
+            long first = from == null ? now(endpoints) + 1 : from;
+            String path = "/v1/watch?prefix=" + KeyPath.encoded(prefix) + "&from=" + first;
+            new ResumedStream(endpoints, root.out::readerHasGone).read(path, this::isNotEnough);
+        }
+        return ExitCode.DONE;
+    }
+
+    /** Asked once: a stream that is lost before it tells anything would begin later the next time, and miss what was between. */
+    private static long now(Endpoints endpoints) throws IOException {
+        return endpoints
+                .json(Endpoints.Request.get("/v1/status"))
+                .path("revision")
+                .asLong();
+    }
+
+    private boolean isNotEnough(EventLines.Event event) throws IOException {
+        if (event.name().equals("put") || event.name().equals("delete")) {
+            show(event);
+            shown++;
+        }
+        return shown < count;
+    }
+
+    private void show(EventLines.Event event) throws IOException {
+        JsonNode entry = Json.parse(event.data().getBytes(StandardCharsets.UTF_8));
+        if (client.json()) {
+            root.out.println(Json.object()
+                    .put("event", event.name())
+                    .setAll((ObjectNode) entry)
+                    .toString());
+            return;
+        }
+        String value = entry.path("value").isNull()
+                ? ""
+                : Table.cell(Base64.getDecoder().decode(entry.path("value").asText()));
+        root.out.println(String.format(
+                        "%8d  %-6s  %s  %s",
+                        entry.path("revision").asLong(),
+                        event.name(),
+                        SettingText.shown(entry.path("key").asText()),
+                        value)
+                .stripTrailing());
+    }
+}

@@ -1,0 +1,165 @@
+package io.reactorraft.server.cli.lock;
+
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.cli.console.ExitCode;
+import io.reactorraft.server.cli.console.RequestFailedException;
+import io.reactorraft.server.cli.remote.Endpoints;
+import io.reactorraft.server.cli.remote.KeyPath;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session with the cluster, which a thread keeps alive. It is trusted for four fifths of its time, counted from when the last heartbeat
+ * that was confirmed was sent. Until then members may fail and others lead. The clock alone ends that trust, so nothing depends on the
+ * heartbeat's thread. Blocks: for the main thread.
+ */
+final class LockSession {
+
+    static final Duration TIME = Duration.ofSeconds(15);
+
+    private static final Duration TRUST = TIME.multipliedBy(4).dividedBy(5);
+    private static final Duration PAUSE = TIME.dividedBy(3);
+
+    /** One member may take so long to confirm a heartbeat, before others are asked. */
+    private static final Duration ANSWER = TIME.dividedBy(5);
+
+    private static final Duration REST = Duration.ofMillis(100);
+
+    private final Endpoints endpoints;
+    private final long id;
+    private final AtomicLong confirmedNanos;
+    private final Thread heart = new Thread(this::beat, "raft-heartbeat");
+    private volatile @Nullable String ended;
+    private volatile String lastFailure = "";
+
+    private LockSession(Endpoints endpoints, long id, long sent) {
+        this.endpoints = endpoints;
+        this.id = id;
+        this.confirmedNanos = new AtomicLong(sent);
+    }
+
+    /** Opens one. {@code client} is how others see it. */
+    static LockSession open(Endpoints endpoints, String client) {
+        long sent = System.nanoTime();
+        String path = "/v1/sessions?time=" + TIME.toSeconds() + "s&client=" + KeyPath.encoded(client);
+        Endpoints.Request open = new Endpoints.Request("POST", path, true); // one too many ends by itself
+        LockSession session = new LockSession(endpoints, number(endpoints.send(open), "session"), sent);
+        session.heart.setDaemon(true);
+        session.heart.start();
+        return session;
+    }
+
+    /**
+     * Asks for a lock once.
+     *
+     * @param wait how long the member waits for it; zero: only if it is free
+     * @param within how long the answer may take
+     * @return the fencing token
+     */
+    long take(String lock, long request, Duration wait, Duration within) {
+        String path = "/v1/locks/" + KeyPath.encoded(lock) + "?session=" + id + "&request=" + request
+                + (wait.toMillis() > 0 ? "&wait=" + wait.toMillis() + "ms" : "");
+        long fence = number(endpoints.send(new Endpoints.Request("PUT", path, false), within), "fence");
+        if (sinceConfirmed().compareTo(PAUSE.plus(ANSWER))
+                > 0) { // after an outage or a pause, too little trust is left to begin
+            confirm(endpoints);
+        }
+        return fence;
+    }
+
+    /** Whatever else answers 200, a proxy's page for instance, has granted nothing. */
+    private static long number(HttpResponse<byte[]> answer, String field) {
+        long number;
+        try {
+            number = Json.parse(answer.body()).path(field).asLong();
+        } catch (IOException noJson) {
+            number = 0;
+        }
+        if (number <= 0) {
+            throw new RequestFailedException(
+                    ExitCode.REFUSED,
+                    answer.uri().getAuthority() + " answered without a " + field + ", as no member does");
+        }
+        return number;
+    }
+
+    /** Why others may have what the session had; null as long as they cannot. Never waits. */
+    @Nullable
+    String distrust() {
+        if (ended != null || sinceConfirmed().compareTo(TRUST) < 0) {
+            return ended;
+        }
+        String failure = lastFailure;
+        return "no heartbeat was confirmed for " + TRUST.toSeconds() + " s" + (failure.isEmpty() ? "" : ": " + failure);
+    }
+
+    /**
+     * Asks whether somebody has ended the session since the last heartbeat; null if not, or if no member tells in time. An end that is
+     * told after the trust has run out may have come after this call, and does not count.
+     */
+    @Nullable
+    String endedByOthers() {
+        try {
+            confirm(endpoints.copy());
+            return null;
+        } catch (RequestFailedException failed) {
+            return sinceConfirmed().compareTo(TRUST) < 0 ? ended : null;
+        }
+    }
+
+    private Duration sinceConfirmed() {
+        return Duration.ofNanos(System.nanoTime() - confirmedNanos.get());
+    }
+
+    /** Goes on without trust, too: a session can outlast an outage, and a waiter then keeps its place. */
+    private void beat() {
+        Endpoints members = endpoints.copy();
+        while (ended == null) {
+            Duration due = PAUSE.minus(sinceConfirmed());
+            Endpoints.pause(due.compareTo(REST) > 0 ? due : REST);
+            if (Thread.currentThread().isInterrupted()) {
+                return;
+            }
+            try {
+                confirm(members);
+            } catch (RuntimeException failed) {
+                lastFailure = ExitCode.line(failed);
+            }
+        }
+    }
+
+    private void confirm(Endpoints members) {
+        long sent = System.nanoTime();
+        try {
+            members.send(new Endpoints.Request("PUT", "/v1/sessions/" + id, true), ANSWER);
+        } catch (RequestFailedException failed) {
+            if (isEnd(failed)) {
+                ended = failed.getMessage();
+            }
+            throw failed;
+        }
+        confirmedNanos.accumulateAndGet(sent, (before, now) -> now - before > 0 ? now : before);
+        lastFailure = "";
+    }
+
+    /** Whether the cluster says that the session has ended. */
+    static boolean isEnd(RequestFailedException failed) {
+        return failed.problem().equals("session-ended");
+    }
+
+    /** Stops the heartbeats, so the session ends by itself. */
+    void abandon() {
+        heart.interrupt();
+    }
+
+    /** Gives the lock back, or the place in the queue. Tries all members again and again, and fails after {@code within}. */
+    void end(Duration within) {
+        abandon();
+        if (ended == null) {
+            endpoints.copy().send(new Endpoints.Request("DELETE", "/v1/sessions/" + id, true), within);
+        }
+    }
+}

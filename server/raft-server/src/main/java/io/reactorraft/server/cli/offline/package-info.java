@@ -1,0 +1,5 @@
+/** The commands that work on files alone: {@code certs}, {@code restore} and {@code wal}. */
+@NullMarked
+package io.reactorraft.server.cli.offline;
+
+import org.jspecify.annotations.NullMarked;

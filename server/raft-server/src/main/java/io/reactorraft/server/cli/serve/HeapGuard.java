@@ -1,0 +1,124 @@
+package io.reactorraft.server.cli.serve;
+
+import io.reactorraft.server.cli.console.ExitCode;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Ends a process that has no heap left. Otherwise the collector takes all its time, so that it answers nobody and does not end
+ * either, and no supervisor starts it again.
+ */
+final class HeapGuard {
+
+    /** Between two looks. */
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    /** For so long the collector has to take nearly all the time. */
+    static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final double NEARLY_ALL = 0.9;
+
+    private final Readings readings;
+    private long lastNanos;
+    private long lastPausesMillis;
+    private long busyNanos;
+
+    /** What the process says of itself. */
+    interface Readings {
+
+        long nanoTime();
+
+        /** How long collections have stopped all threads since the start. */
+        long pausesMillis();
+
+        /** How much of the heap is in use, from 0 to 1. */
+        double heapInUse();
+    }
+
+    HeapGuard(Readings readings) {
+        this.readings = readings;
+        lastNanos = readings.nanoTime();
+        lastPausesMillis = readings.pausesMillis();
+    }
+
+    /** Looks from now on, on a thread of its own, and ends the process if need be. */
+    static void start() {
+        long heap = Runtime.getRuntime().maxMemory() >> 20;
+        // Made now, for later there may be no room for it.
+        byte[] lastWords = ("raft-server serve: the heap of " + heap
+                        + "MiB is full: start Java with a larger -Xmx, or lower the quota\n")
+                .getBytes(StandardCharsets.UTF_8);
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        HeapGuard guard = new HeapGuard(new OfProcess());
+                        while (!guard.isHeapFull()) {
+                            Thread.sleep(LOOK.toMillis());
+                        }
+                        end(lastWords);
+                    } catch (OutOfMemoryError full) {
+                        end(lastWords);
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                "raft-heap");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** To be asked now and then: whether collections take nearly all the time, and free nearly nothing. */
+    boolean isHeapFull() {
+        long nanos = readings.nanoTime();
+        long pausesMillis = readings.pausesMillis();
+        long passed = nanos - lastNanos;
+        boolean isBusy = (pausesMillis - lastPausesMillis) * 1_000_000.0 >= NEARLY_ALL * passed;
+        busyNanos = isBusy && readings.heapInUse() >= NEARLY_ALL ? busyNanos + passed : 0;
+        lastNanos = nanos;
+        lastPausesMillis = pausesMillis;
+        return busyNanos >= PATIENCE.toNanos();
+    }
+
+    private static void end(byte[] lastWords) {
+        try (FileOutputStream err = new FileOutputStream(FileDescriptor.err)) {
+            err.write(lastWords);
+        } catch (IOException | OutOfMemoryError untold) {
+            Runtime.getRuntime().halt(ExitCode.REFUSED); // nobody can be told
+        }
+        Runtime.getRuntime().halt(ExitCode.REFUSED); // hooks would need memory
+    }
+
+    private static final class OfProcess implements Readings {
+
+        /** Those of ZGC and Shenandoah that run beside the threads are left out. */
+        private final List<GarbageCollectorMXBean> pausing = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> !collector.getName().matches(".*(Cycles|Concurrent).*"))
+                .toList();
+
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public long pausesMillis() {
+            long sum = 0;
+            for (GarbageCollectorMXBean collector : pausing) {
+                sum += collector.getCollectionTime();
+            }
+            return sum;
+        }
+
+        @Override
+        public double heapInUse() {
+            Runtime process = Runtime.getRuntime();
+            return (double) (process.totalMemory() - process.freeMemory()) / process.maxMemory();
+        }
+    }
+}

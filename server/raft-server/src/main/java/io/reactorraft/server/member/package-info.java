@@ -1,0 +1,5 @@
+/** One running member. {@code Server} puts the node, the store and the ports together, and runs the periodic checks. */
+@NullMarked
+package io.reactorraft.server.member;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package io.reactorraft.server.cli.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.reactorraft.server.cli.console.OutputLostException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Streams that end, and one that is silent for ever. */
+@Timeout(60)
+class ResumedStreamTest {
+    private static final Duration LONG = Duration.ofHours(1);
+
+    private final HttpServer server;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<String> resumedBehind = new CopyOnWriteArrayList<>();
+    private final List<Long> askedNanos = new CopyOnWriteArrayList<>();
+
+    ResumedStreamTest() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setExecutor(threads);
+        server.start();
+    }
+
+    @AfterEach
+    void end() {
+        server.stop(0);
+        threads.shutdownNow();
+    }
+
+    @Test
+    void aStreamOfWhichNothingComesIsResumed() throws IOException {
+        server.createContext("/", this::openOne); // and leaves it open
+        assertThat(read(new ResumedStream(endpoints(), () -> false, Duration.ofMillis(500), Duration.ZERO), 2))
+                .containsExactly("event 1", "event 2");
+        assertThat(resumedBehind).containsExactly("null", "1");
+    }
+
+    @Test
+    void whoEndsItsStreamsIsNotAskedWithoutAPause() throws IOException {
+        server.createContext("/", exchange -> {
+            openOne(exchange);
+            exchange.close();
+        });
+        Duration pause = Duration.ofMillis(300);
+        assertThat(read(new ResumedStream(endpoints(), () -> false, LONG, pause), 3))
+                .hasSize(3);
+        assertThat(askedNanos.get(2) - askedNanos.get(0))
+                .isGreaterThanOrEqualTo(pause.multipliedBy(2).toNanos());
+    }
+
+    @Test
+    void aStreamThatNobodyReadsEndsThoughNothingComes() {
+        server.createContext("/", this::openOne); // and leaves it open
+        AtomicBoolean gone = new AtomicBoolean();
+        ResumedStream stream = new ResumedStream(endpoints(), gone::get);
+        assertThatExceptionOfType(OutputLostException.class)
+                .isThrownBy(() -> stream.read("/v1/watch", event -> {
+                    gone.set(true); // as head does, once it has its line
+                    return true;
+                }));
+        assertThat(askedNanos).hasSize(1);
+    }
+
+    private void openOne(HttpExchange exchange) throws IOException {
+        askedNanos.add(System.nanoTime());
+        resumedBehind.add(String.valueOf(exchange.getRequestHeaders().getFirst("Last-Event-ID")));
+        exchange.sendResponseHeaders(200, 0);
+        int id = askedNanos.size();
+        exchange.getResponseBody()
+                .write(("retry: 1000\n\nid: " + id + "\ndata: event " + id + "\n\n").getBytes(StandardCharsets.UTF_8));
+        exchange.getResponseBody().flush();
+    }
+
+    private static List<String> read(ResumedStream stream, int count) throws IOException {
+        List<String> read = new ArrayList<>();
+        stream.read("/v1/watch", event -> {
+            read.add(event.data());
+            return read.size() < count;
+        });
+        return read;
+    }
+
+    private Endpoints endpoints() {
+        return EndpointsTest.endpoints("http://127.0.0.1:" + server.getAddress().getPort(), "30s");
+    }
+}

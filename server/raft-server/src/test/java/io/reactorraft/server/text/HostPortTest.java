@@ -1,0 +1,75 @@
+package io.reactorraft.server.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.net.UnknownHostException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HostPortTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost:0", "db.example.org:65535", "127.0.0.1:8001", "[::1]:8001"})
+    void readsWhatItShows(String text) {
+        assertThat(HostPort.parse(text)).hasToString(text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "8001",
+                ":8001",
+                "localhost",
+                "localhost:",
+                "localhost:65536",
+                "localhost:-1",
+                "::1:80",
+                "localhost:http",
+                "[]:1",
+                "http://localhost:8001",
+                "${HOST}:8001",
+                "local host:8001"
+            })
+    void showsWhatItCannotRead(String text) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> HostPort.parse(text))
+                .withMessageContaining("'" + text + "'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" localhost:8001\r", "\"localhost:8001\"", "localhost : 8001", "localhost\uFF1A\uFF18001"})
+    void readsWhatPeopleType(String text) {
+        assertThat(HostPort.parse(text)).hasToString("localhost:8001");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost:1", "127.0.0.1:1", "127.3.2.1:1", "[::1]:1"})
+    void knowsLoopback(String text) throws UnknownHostException {
+        assertThat(HostPort.parse(text).isLoopback()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.0.0.0:1", "[::]:1", "*:1", "192.0.2.1:1"})
+    void andWhatIsNot(String text) throws UnknownHostException {
+        assertThat(HostPort.parse(text).isLoopback()).isFalse();
+    }
+
+    /** During an outage of the name service, for instance. */
+    @Test
+    void doesNotGuessWhereAnUnknownHostIs() {
+        assertThatExceptionOfType(UnknownHostException.class)
+                .isThrownBy(HostPort.parse("no-such-host.invalid:1")::isLoopback);
+    }
+
+    @Test
+    void aWildcardIsNobodysAddress() {
+        assertThat(HostPort.parse("0.0.0.0:1").isWildcard()).isTrue();
+        assertThat(HostPort.parse("[::]:1").isWildcard()).isTrue();
+        assertThat(HostPort.parse("127.0.0.1:1").isWildcard()).isFalse();
+        assertThat(HostPort.parse("127.0.0.1:0").withPort(7)).hasToString("127.0.0.1:7");
+    }
+}

@@ -1,0 +1,5 @@
+/** Spring Boot's reports on a failed start: each names the cause, and says what to do. */
+@NullMarked
+package io.reactorraft.spring.boot.internal.diagnostics;
+
+import org.jspecify.annotations.NullMarked;

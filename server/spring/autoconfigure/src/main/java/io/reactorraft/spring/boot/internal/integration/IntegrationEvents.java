@@ -1,0 +1,53 @@
+package io.reactorraft.spring.boot.internal.integration;
+
+import io.reactorraft.spring.LeadershipGranted;
+import io.reactorraft.spring.LeadershipRevoked;
+import io.reactorraft.spring.RaftLeadership;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.event.OnGrantedEvent;
+import org.springframework.integration.leader.event.OnRevokedEvent;
+import reactor.core.publisher.Mono;
+
+/** Publishes the events of leadership as those of Spring Integration. The role is the id of the group. */
+public final class IntegrationEvents implements ApplicationEventPublisher {
+    private static final Logger LOG = LoggerFactory.getLogger(IntegrationEvents.class);
+
+    private final ApplicationEventPublisher events;
+    private final Context context;
+    private final String role;
+
+    public IntegrationEvents(
+            String role, Mono<?> handover, RaftLeadership leadership, ApplicationEventPublisher events) {
+        this.events = events;
+        this.role = role;
+        this.context = new Context() {
+            @Override
+            public boolean isLeader() {
+                return leadership.isLeader();
+            }
+
+            @Override
+            public void yield() {
+                handover.subscribe(
+                        led -> {}, error -> LOG.warn("Leadership was not handed over: {}", error.getMessage()));
+            }
+
+            @Override
+            public String getRole() {
+                return role;
+            }
+        };
+    }
+
+    @Override
+    public void publishEvent(Object event) {
+        if (event instanceof LeadershipGranted) {
+            events.publishEvent(new OnGrantedEvent(this, context, role));
+        } else if (event instanceof LeadershipRevoked) {
+            events.publishEvent(new OnRevokedEvent(this, context, role));
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Gives Spring Integration a {@code GroupLockRegistry}, a {@code RoleLeadership} for each role, and its own events of leadership. */
+@NullMarked
+package io.reactorraft.spring.boot.internal.integration;
+
+import org.jspecify.annotations.NullMarked;

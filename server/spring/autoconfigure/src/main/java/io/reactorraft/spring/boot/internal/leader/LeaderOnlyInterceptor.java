@@ -1,0 +1,161 @@
+package io.reactorraft.spring.boot.internal.leader;
+
+import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.boot.internal.leader.LeaderGuards.Guard;
+import io.reactorraft.spring.boot.internal.runs.OwnThreads;
+import java.lang.reflect.Method;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.core.ReactiveAdapter;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+
+/** Calls a {@link LeaderOnly} method where this instance leads, and does nothing elsewhere. */
+final class LeaderOnlyInterceptor implements MethodInterceptor {
+    private final LeaderOnlyMethods methods;
+    private final LeaderGuards guards;
+
+    LeaderOnlyInterceptor(LeaderOnlyMethods methods, LeaderGuards guards) {
+        this.methods = methods;
+        this.guards = guards;
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        String name = methods.nameFor(call);
+        Method method = LeaderOnlyMethods.methodOf(call);
+        Class<?> result = LeaderOnlyMethods.resultOf(method);
+        ReactiveAdapter adapter = LeaderOnlyMethods.adapter(result);
+        if (adapter != null) {
+            // The method is called at each subscription, since its publisher may be subscribed to again and again.
+            Callable<Publisher<?>> work =
+                    () -> adapter.toPublisher(proceed(((ProxyMethodInvocation) call).invocableClone()));
+            return whileLeading(name, method, adapter, work);
+        }
+        if (ClaimedRun.isCurrent(method)) {
+            return call.proceed();
+        }
+        Guard guard = guards.of(name);
+        Runnable end = begin(guard);
+        guards.called(method, end != null);
+        if (end == null) {
+            return nothing(result);
+        }
+        Object value = null;
+        try {
+            value = guard.calls().run(() -> proceed(call));
+        } finally {
+            if (value instanceof CompletionStage<?> later) {
+                later.whenComplete((done, failure) -> end.run());
+            } else {
+                end.run();
+            }
+        }
+        // The method may say Object, for instance, and return a publisher.
+        ReactiveAdapter hidden = value instanceof Publisher<?> ? LeaderOnlyMethods.adapter(value.getClass()) : null;
+        Object publisher = value;
+        return hidden == null ? value : whileLeading(name, null, hidden, () -> hidden.toPublisher(publisher));
+    }
+
+    /** Answers what ends the call. Null: the call must not begin. */
+    private static @Nullable Runnable begin(Guard guard) {
+        Disposable held = guard.leadership().hold();
+        if (held == null) {
+            return null;
+        }
+        if (!guard.calls().begin(Context.empty())) {
+            held.dispose();
+            return null;
+        }
+        return () -> {
+            held.dispose();
+            guard.calls().end();
+        };
+    }
+
+    /** As the callers of the method expect it: an Error or a checked exception of its own stays what it is. */
+    private static @Nullable Object proceed(MethodInvocation call) throws Exception {
+        try {
+            return call.proceed();
+        } catch (Exception | Error failure) {
+            throw failure;
+        } catch (Throwable other) {
+            throw new IllegalStateException(other);
+        }
+    }
+
+    private static @Nullable Object nothing(Class<?> result) {
+        if (result == Optional.class) {
+            return Optional.empty();
+        }
+        return result != Object.class && result.isAssignableFrom(CompletableFuture.class)
+                ? CompletableFuture.completedFuture(null)
+                : null;
+    }
+
+    /**
+     * The guard is asked for at each subscription: Spring calls scheduled methods with publishers when it makes their beans.
+     *
+     * @param method null: the method has been called, and counted
+     */
+    private Object whileLeading(
+            String name, @Nullable Method method, ReactiveAdapter adapter, Callable<Publisher<?>> work) {
+        Flux<Object> guarded = Flux.deferContextual(context -> {
+            ClaimedRun run = method == null ? null : ClaimedRun.in(context, method);
+            if (run != null) {
+                return publisher(() -> run.call(work::call));
+            }
+            Guard guard = guards.of(name);
+            UnaryOperator<Flux<Object>> untilLoss = guard.leadership().untilLoss();
+            boolean runs = untilLoss != null && guard.calls().begin(context);
+            if (method != null) {
+                guards.called(method, runs);
+            }
+            return untilLoss == null || !runs
+                    ? Flux.empty()
+                    : begun(
+                            guard.calls(),
+                            untilLoss,
+                            work,
+                            adapter.isMultiValue() && !guard.calls().isInside(context));
+        });
+        return adapter.fromPublisher(adapter.isMultiValue() ? guarded : guarded.singleOrEmpty());
+    }
+
+    private static Flux<Object> begun(
+            LeaderCalls calls,
+            UnaryOperator<Flux<Object>> untilLoss,
+            Callable<Publisher<?>> work,
+            boolean mayBeEndless) {
+        Mono<Void> shutdown = mayBeEndless ? calls.refusing() : calls.overdue();
+        int streams = mayBeEndless ? 1 : 0;
+        calls.countStreams(streams);
+        return untilLoss
+                .apply(Flux.from(publisher(() -> calls.run(work::call))))
+                .takeUntilOther(OwnThreads.after(shutdown))
+                .doFinally(signal -> {
+                    calls.countStreams(-streams);
+                    calls.end();
+                })
+                .contextWrite(inner -> inner.put(LeaderCalls.class, true));
+    }
+
+    @SuppressWarnings("unchecked") // whatever it emits is an object
+    private static Publisher<Object> publisher(Callable<@Nullable Object> method) {
+        try {
+            return method.call() instanceof Publisher<?> publisher ? (Publisher<Object>) publisher : Mono.empty();
+        } catch (Throwable failure) {
+            return Mono.error(failure);
+        }
+    }
+}

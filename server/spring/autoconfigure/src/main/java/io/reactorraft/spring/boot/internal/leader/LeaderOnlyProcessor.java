@@ -1,0 +1,199 @@
+package io.reactorraft.spring.boot.internal.leader;
+
+import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.RaftLeadership;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopConfigException;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Puts a proxy around each bean that has {@link LeaderOnly} methods. Once all beans are made, it checks that each has its proxy, and looks
+ * at the classes of those that are made later.
+ */
+public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
+        implements SmartInitializingSingleton {
+    /** The name of the bean {@code RememberedJobs}, which is there if the group remembers jobs. */
+    public static final String MEMORY = "raftRememberedJobs";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyProcessor.class);
+    private static final long serialVersionUID = 1;
+    private static final boolean HAS_MOCKITO =
+            ClassUtils.isPresent("org.mockito.Mockito", LeaderOnlyProcessor.class.getClassLoader());
+
+    private final transient LeaderOnlyMethods methods = new LeaderOnlyMethods();
+    private transient @Nullable LeaderGuards guards;
+    private transient @Nullable ConfigurableListableBeanFactory beans;
+    private transient @Nullable EarlyProxies early;
+    private transient boolean isStarted;
+
+    public LeaderOnlyProcessor() {
+        setProxyTargetClass(true);
+        setBeforeExistingAdvisors(true);
+        setOrder(LOWEST_PRECEDENCE - 1); // so that an @Async call is judged where it runs
+    }
+
+    @Override
+    public void setBeanFactory(BeanFactory factory) {
+        super.setBeanFactory(factory);
+        beans = factory instanceof ConfigurableListableBeanFactory all ? all : null;
+        early = beans == null ? null : new EarlyProxies(beans);
+        LeaderGuards created = new LeaderGuards(
+                new GroupLeadership(() -> factory.getBean(RaftLeadership.class)),
+                new LeadershipNames(beans == null ? text -> text : new EmbeddedValueResolver(beans)),
+                () -> factory.getBeanProvider(NamedLeaderships.class).getIfAvailable());
+        guards = created;
+        advisor = new DefaultPointcutAdvisor(methods, new LeaderOnlyInterceptor(methods, created));
+    }
+
+    /** Whether the class has a {@link LeaderOnly} method with a schedule. */
+    public static boolean hasJobs(Class<?> type) {
+        return !type.getName().startsWith("org.springframework.")
+                && LeaderOnlyMethods.markedIn(type).stream()
+                        .anyMatch(method -> !AnnotatedElementUtils.findMergedRepeatableAnnotations(
+                                        method, Scheduled.class)
+                                .isEmpty());
+    }
+
+    /** What the methods behind its proxies need. */
+    public LeaderGuards guards() {
+        return Objects.requireNonNull(guards, "the container has yet to give the processor its beans");
+    }
+
+    @Override
+    protected boolean isEligible(Class<?> type) {
+        return methods.areIn(type) && super.isEligible(type);
+    }
+
+    /** Beans that refer to each other get each other before they are ready. */
+    @Override
+    public Object getEarlyBeanReference(Object bean, String name) {
+        if (early == null || !methods.areIn(AopUtils.getTargetClass(bean))) {
+            return bean;
+        }
+        Object guarded = guard(bean, name);
+        early.add(name, guarded);
+        return guarded;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        Object proxy = early == null ? null : early.of(bean, name);
+        Object guarded = proxy == null ? guard(bean, name) : proxy;
+        if (isStarted && !(bean instanceof AopInfrastructureBean)) {
+            requireNames(AopUtils.getTargetClass(guarded));
+        }
+        return guarded;
+    }
+
+    private Object guard(Object bean, String name) {
+        Object guarded;
+        try {
+            guarded = super.postProcessAfterInitialization(bean, name);
+        } catch (AopConfigException failed) {
+            throw new IllegalStateException(
+                    "@LeaderOnly has no effect on bean '" + name + "', since no proxy can be made of "
+                            + bean.getClass().getName()
+                            + ". If the class is final, as records and classes of Kotlin are,"
+                            + " make it open",
+                    failed);
+        }
+        if (!(bean instanceof AopInfrastructureBean)) {
+            requireGuard(guarded, name);
+        }
+        return guarded;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        ConfigurableListableBeanFactory all = beans;
+        isStarted = true;
+        if (all != null) {
+            all.getBeanNamesIterator().forEachRemaining(name -> check(all, name));
+        }
+    }
+
+    private void check(ConfigurableListableBeanFactory all, String name) {
+        Class<?> type = AutoProxyUtils.determineTargetClass(all, name);
+        if (type != null) {
+            requireNames(type);
+            warnOfOptionsWithoutEffect(all, methods.in(type));
+        }
+        Object made =
+                type != null && methods.areIn(type) && all.containsSingleton(name) ? all.getSingleton(name) : null;
+        if (made != null && !(made instanceof FactoryBean)) {
+            requireGuard(made, name);
+        }
+    }
+
+    /** The options of a class are meant for those of its methods that are jobs. */
+    private static void warnOfOptionsWithoutEffect(BeanFactory all, List<MarkedMethod> marked) {
+        boolean hasJobs = marked.stream().anyMatch(MarkedMethod::recurs);
+        for (MarkedMethod each : marked) {
+            String why = each.whyNotRemembered();
+            if (why == null && !all.containsBean(MEMORY)) {
+                why = "the group remembers no jobs. Set reactor-raft.jobs.memory=true";
+            }
+            if (why != null && each.hasJobOptions() && (each.isMarkedItself() || each.recurs() || !hasJobs)) {
+                LOG.warn(
+                        "jobId, maxLateness, repeats, retries and timeout have no effect on {}, since {}",
+                        each.method(),
+                        why);
+            }
+        }
+    }
+
+    /** Not before all beans are there, since the leaderships need some. */
+    private void requireNames(Class<?> type) {
+        methods.in(type).forEach(marked -> guards().require(marked, isSwitchedOn(marked)));
+    }
+
+    private boolean isSwitchedOn(MarkedMethod marked) {
+        ConfigurableListableBeanFactory all = beans;
+        try {
+            return all != null
+                    && marked.hasSchedule()
+                    && all.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0
+                    && marked.isSwitchedOn(new EmbeddedValueResolver(all));
+        } catch (IllegalArgumentException unresolved) {
+            return false; // Spring refuses such a bean once it is made
+        }
+    }
+
+    private void requireGuard(Object bean, String name) {
+        Class<?> type = AopUtils.getTargetClass(bean);
+        boolean isGuarded = !methods.areIn(type)
+                || (bean instanceof Advised proxy
+                        && List.of(proxy.getAdvisors()).contains(advisor))
+                || (HAS_MOCKITO && Mocks.contain(bean));
+        if (!isGuarded) {
+            throw new IllegalStateException("@LeaderOnly has no effect on bean '" + name + "' of " + type.getName()
+                    + ", which was made before beans get their proxies. Something that is made early needs it, for instance a"
+                    + " BeanPostProcessor: inject the bean there with ObjectProvider or @Lazy");
+        }
+    }
+
+    /** A mock in the place of a bean does nothing anyway. */
+    private static final class Mocks {
+        static boolean contain(Object bean) {
+            return org.mockito.Mockito.mockingDetails(bean).isMock();
+        }
+    }
+}

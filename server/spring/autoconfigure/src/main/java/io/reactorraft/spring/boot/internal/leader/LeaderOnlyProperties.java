@@ -1,0 +1,14 @@
+package io.reactorraft.spring.boot.internal.leader;
+
+import java.time.Duration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * How methods with {@link io.reactorraft.spring.LeaderOnly} end.
+ *
+ * @param stopTimeout How long a shutdown waits for running @LeaderOnly methods before other beans stop. Keep it below
+ *     spring.lifecycle.timeout-per-shutdown-phase.
+ */
+@ConfigurationProperties("reactor-raft.leader-only")
+public record LeaderOnlyProperties(@DefaultValue("20s") Duration stopTimeout) {}

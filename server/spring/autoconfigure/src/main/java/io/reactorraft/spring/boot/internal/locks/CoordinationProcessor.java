@@ -1,0 +1,19 @@
+package io.reactorraft.spring.boot.internal.locks;
+
+import io.reactorraft.coordination.backend.OnBackend;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
+/** Has {@link CoordinationCalls} watch each bean that the library has made, whether the starter or the application defines it. */
+public final class CoordinationProcessor implements BeanPostProcessor {
+    private final ObjectProvider<CoordinationCalls> calls;
+
+    public CoordinationProcessor(ObjectProvider<CoordinationCalls> calls) {
+        this.calls = calls;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        return bean instanceof OnBackend ? calls.getObject().watch(bean) : bean;
+    }
+}

@@ -1,0 +1,229 @@
+package io.reactorraft.spring.boot.internal.monitoring;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.Leadership;
+import io.reactorraft.Member;
+import io.reactorraft.Peer;
+import io.reactorraft.RaftException;
+import io.reactorraft.RaftNode;
+import io.reactorraft.RaftStatus;
+import io.reactorraft.SnapshotMeta;
+import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import reactor.core.publisher.Mono;
+
+/**
+ * Shows the node and its group, hands leadership over, takes snapshots, has a bad entry skipped, and replaces, removes and adds
+ * members.
+ *
+ * <p>Each operation takes a reason for the log. Since that comes in a body, Spring Boot demands the content type of JSON, which a foreign
+ * page in a browser may not send.
+ *
+ * <p>Operations wait for their outcome. They return no publisher, so Spring Boot calls them on threads that may block.
+ */
+@WebEndpoint(id = "raft")
+public final class RaftEndpoint {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftEndpoint.class);
+
+    /** The node itself gives up earlier. */
+    private static final Duration LONGEST = Duration.ofMinutes(5);
+
+    private static final int UNPROCESSABLE = 422;
+
+    private final RaftNode<?, ?> node;
+    private final EndpointAccess access;
+
+    public RaftEndpoint(RaftNode<?, ?> node, EndpointAccess access) {
+        this.node = node;
+        this.access = access;
+    }
+
+    @ReadOperation
+    public Map<String, Object> status() {
+        RaftStatus status = node.status();
+        Leadership leadership = status.leadership();
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("id", node.id());
+        document.put("group", node.groupId());
+        document.put("role", leadership.role().name());
+        document.put("term", leadership.term());
+        if (leadership.leaderId() != null) {
+            document.put("leader", leadership.leaderId());
+        }
+        document.put("firstIndex", status.firstIndex());
+        document.put("lastIndex", status.lastIndex());
+        document.put("commitIndex", status.commitIndex());
+        document.put("appliedIndex", status.appliedIndex());
+        document.put("alarms", status.alarms().stream().map(RaftEndpoint::alarm).toList());
+        document.put(
+                "members", status.peers().stream().map(RaftEndpoint::member).toList());
+        node.selfManaged().ifPresent(group -> document.put("discovery", DiscoveryReport.document(group.status())));
+        return document;
+    }
+
+    private static Map<String, Object> alarm(Alarm alarm) {
+        return Map.of("kind", alarm.kind().name(), "message", alarm.message());
+    }
+
+    private static Map<String, Object> member(Peer peer) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("id", peer.member().id());
+        document.put("address", peer.member().address());
+        document.put("votes", !peer.member().learner());
+        document.put("tags", peer.member().tags());
+        Peer.Contact contact = peer.contact();
+        if (contact != null) {
+            document.put("reachable", contact.reachable());
+            document.put("since", contact.since().toString());
+            if (contact.lastFailure() != null) {
+                document.put("lastFailure", contact.lastFailure());
+            }
+        }
+        Peer.Progress progress = peer.progress();
+        if (progress != null) {
+            document.put("matchIndex", progress.match());
+        }
+        return document;
+    }
+
+    /** {@code POST /actuator/raft/snapshot} takes a snapshot of this node's state now. */
+    @WriteOperation
+    WebEndpointResponse<Map<String, Object>> act(
+            @Selector String action, @org.springframework.lang.Nullable @Nullable String reason) {
+        if (!access.allowsWrites()) {
+            return access.refusal();
+        }
+        log(reason, action);
+        return action.equals("snapshot") ? answer(() -> node.snapshot().map(RaftEndpoint::taken)) : unknown(action);
+    }
+
+    private static void log(@Nullable String reason, String... request) {
+        LOG.info("/actuator/raft/{} was called{}", String.join("/", request), reason == null ? "" : ": " + reason);
+    }
+
+    private static Map<String, Object> taken(SnapshotMeta snapshot) {
+        return Map.of("term", snapshot.term(), "index", snapshot.index(), "bytes", snapshot.bytes());
+    }
+
+    /** For instance {@code POST /actuator/raft/leader/n2}, which hands leadership to n2, from any member. */
+    @WriteOperation
+    public WebEndpointResponse<Map<String, Object>> act(
+            @Selector String action,
+            @Selector String member,
+            @org.springframework.lang.Nullable @Nullable String reason) {
+        if (!access.allowsWrites()) {
+            return access.refusal();
+        }
+        log(reason, action, member);
+        return switch (action) {
+            case "leader" -> answer(() -> node.transferLeadership(member).map(RaftEndpoint::led));
+            case "replace" -> answer(() -> node.membership().replace(member).map(RaftEndpoint::changed));
+            case "remove" -> answer(() -> node.membership().remove(member).map(RaftEndpoint::changed));
+            case "skip" -> answer(() -> skip(member, Set.of()));
+            case "bootstrap-without" -> answer(() -> bootstrapWithout(member));
+            default -> unknown(action);
+        };
+    }
+
+    /**
+     * {@code POST /actuator/raft/add/n4/host4:7001} lets a removed member come back with an empty directory. Before that, the group
+     * refuses its id. {@code POST /actuator/raft/skip/4711/n1,n2} skips an entry while these voters are absent.
+     */
+    @WriteOperation
+    WebEndpointResponse<Map<String, Object>> act(
+            @Selector String action,
+            @Selector String member,
+            @Selector String address,
+            @org.springframework.lang.Nullable @Nullable String reason) {
+        if (!access.allowsWrites()) {
+            return access.refusal();
+        }
+        log(reason, action, member, address);
+        return switch (action) {
+            case "add" ->
+                answer(() ->
+                        node.membership().add(Member.voter(member, address)).map(RaftEndpoint::changed));
+            case "skip" -> answer(() -> skip(member, ids(address)));
+            default -> unknown(action);
+        };
+    }
+
+    private Mono<Map<String, Object>> bootstrapWithout(String address) {
+        return node.selfManaged()
+                .orElseThrow(() -> new RaftException.Rejected(
+                        "this group has fixed members: restart its instances with reactor-raft.found-without instead"))
+                .bootstrapWithout(address)
+                .thenReturn(Map.of("without", address));
+    }
+
+    private static Set<String> ids(String separatedByCommas) {
+        return Stream.of(separatedByCommas.split(",", -1))
+                .map(String::strip)
+                .filter(id -> !id.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    private Mono<Map<String, Object>> skip(String index, Set<String> absentVoters) {
+        if (!index.matches("[0-9]{1,18}")) {
+            throw new IllegalArgumentException(
+                    "'" + index + "' is no index of an entry: the alarm of a halted member names it");
+        }
+        return node.skip(Long.parseLong(index), absentVoters).thenReturn(Map.of("skipped", Long.parseLong(index)));
+    }
+
+    private static Map<String, Object> changed(List<Member> members) {
+        return Map.of("members", members.stream().map(Member::id).toList());
+    }
+
+    private static Map<String, Object> led(Leadership leadership) {
+        return Map.of("term", leadership.term(), "leader", String.valueOf(leadership.leaderId()));
+    }
+
+    private static WebEndpointResponse<Map<String, Object>> unknown(String action) {
+        return refusal(
+                WebEndpointResponse.STATUS_NOT_FOUND,
+                "'" + action
+                        + "' is no action: post to snapshot, leader/{id}, replace/{id}, remove/{id}, skip/{index},"
+                        + " skip/{index}/{absent voters}, bootstrap-without/{address} or add/{id}/{host:port}");
+    }
+
+    private static WebEndpointResponse<Map<String, Object>> answer(Supplier<Mono<Map<String, Object>>> request) {
+        return Mono.defer(request)
+                .map(WebEndpointResponse::new)
+                .onErrorResume(
+                        RaftException.class,
+                        refused -> Mono.just(refusal(status(refused), String.valueOf(refused.getMessage()))))
+                .onErrorResume(
+                        IllegalArgumentException.class, // no member can have such an id
+                        wrong -> Mono.just(refusal(UNPROCESSABLE, String.valueOf(wrong.getMessage()))))
+                .blockOptional(LONGEST)
+                .orElseThrow();
+    }
+
+    /** Only 504 means that it may have been done. */
+    private static int status(RaftException refused) {
+        if (refused instanceof RaftException.Rejected) {
+            return UNPROCESSABLE;
+        }
+        return refused instanceof RaftException.OutcomeUnknown ? 504 : 503;
+    }
+
+    private static WebEndpointResponse<Map<String, Object>> refusal(int status, String reason) {
+        return new WebEndpointResponse<>(Map.of("reason", reason), status);
+    }
+}

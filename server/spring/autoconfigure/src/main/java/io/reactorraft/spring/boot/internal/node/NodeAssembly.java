@@ -1,0 +1,140 @@
+package io.reactorraft.spring.boot.internal.node;
+
+import io.reactorraft.RaftNode;
+import io.reactorraft.RaftNodeBuilder;
+import io.reactorraft.StateMachine;
+import io.reactorraft.spi.SettingRefusedException;
+import io.reactorraft.spring.boot.InvalidRaftPropertyException;
+import io.reactorraft.spring.boot.RaftNodeBuilderCustomizer;
+import io.reactorraft.spring.boot.RaftProperties;
+import io.reactorraft.spring.boot.internal.discovery.DiscoveredNode;
+import io.reactorraft.spring.boot.internal.form.Exclusions;
+import io.reactorraft.spring.boot.internal.form.Form;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/** Puts the node together from the properties, in each of its forms. Opens nothing. */
+public final class NodeAssembly {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
+    private static final String PREFIX = "reactor-raft.";
+
+    private final RaftProperties properties;
+    private final Environment environment;
+
+    public NodeAssembly(RaftProperties properties, Environment environment) {
+        this.properties = properties;
+        this.environment = environment;
+    }
+
+    public RaftNodeBuilder<?, ?> withFixedMembers(@Nullable StateMachine<?, ?> stateMachine) {
+        MemberAddresses place =
+                MemberAddresses.of(properties, environment, () -> MemberAddresses.hostName(System.getenv()));
+        RaftNodeBuilder<?, ?> builder =
+                stateMachine == null ? RaftNode.builder(place.id()) : RaftNode.builder(place.id(), stateMachine);
+        builder.dataDir(dataDir(properties)).clusterId(properties.clusterId());
+        founders(builder, place);
+        join(builder, place.seeds());
+        addresses(builder, place.address(), place.listen());
+        return builder.foundWithout(properties.foundWithout().toArray(String[]::new));
+    }
+
+    /** Adds what the properties outside of {@code reactor-raft.discovery} say. */
+    public RaftNodeBuilder<?, ?> withDiscovery(RaftNodeBuilder<?, ?> builder) {
+        if (Exclusions.isSet(environment, PREFIX + "cluster-id")) {
+            builder.clusterId(properties.clusterId());
+        }
+        if (StringUtils.hasText(properties.dataDir())) {
+            builder.dataDir(dataDir(properties));
+        }
+        addresses(builder, MemberAddresses.tidy(properties.address()), MemberAddresses.tidy(properties.listen()));
+        return builder;
+    }
+
+    public RaftNodeBuilder<?, ?> standalone(@Nullable StateMachine<?, ?> stateMachine) {
+        if (Exclusions.isSet(environment, Form.STANDALONE_PROPERTY)) {
+            LOG.warn(
+                    "{} is true: this instance is a group of one, and keeps its state in memory. Every instance with this property leads",
+                    Form.STANDALONE_PROPERTY);
+        } else {
+            LOG.warn(
+                    "This test runs as a group of one, as with {}=true, since no discovery lists this machine. Set that property to false for a test that has to search",
+                    Form.STANDALONE_PROPERTY);
+        }
+        return stateMachine == null ? RaftNode.standalone() : RaftNode.standalone(stateMachine);
+    }
+
+    /** The customizers have the last word, so they see everything that the properties say. */
+    public RaftNode<?, ?> build(RaftNodeBuilder<?, ?> builder, List<RaftNodeBuilderCustomizer> customizers) {
+        builder.groupId(properties.groupId());
+        properties.tags().forEach(builder::tag);
+        customizers.forEach(customizer -> customizer.customize(builder));
+        try {
+            return builder.build();
+        } catch (SettingRefusedException refused) {
+            throw explained(refused);
+        }
+    }
+
+    private static void founders(RaftNodeBuilder<?, ?> builder, MemberAddresses place) {
+        try {
+            builder.members(place.founders().toArray(String[]::new));
+        } catch (IllegalArgumentException refused) {
+            throw refused(PREFIX + "members", refused);
+        }
+    }
+
+    /** A string, since Spring looks for a relative path on the class path first. */
+    public static Path dataDir(RaftProperties properties) {
+        String directory = properties.dataDir();
+        if (directory == null || directory.isBlank()) {
+            throw MemberAddresses.missing(
+                    PREFIX + "data-dir",
+                    "the node needs a directory for its log",
+                    "Set it to a directory that outlives a restart and that no other node uses.");
+        }
+        String path = directory.trim();
+        return Path.of(path.startsWith("file:") ? path.substring("file:".length()) : path);
+    }
+
+    private void join(RaftNodeBuilder<?, ?> builder, List<String> seeds) {
+        if (seeds.isEmpty()) {
+            return;
+        }
+        if (properties.learner()) {
+            builder.joinAsLearner(seeds.toArray(String[]::new));
+        } else {
+            builder.join(seeds.toArray(String[]::new));
+        }
+    }
+
+    private static void addresses(RaftNodeBuilder<?, ?> builder, @Nullable String address, @Nullable String listen) {
+        if (address != null) {
+            builder.address(address);
+        }
+        if (listen != null) {
+            builder.listen(listen);
+        }
+    }
+
+    private static RuntimeException explained(SettingRefusedException refused) {
+        if (refused.setting().equals("stateMayBeLost")) {
+            return new InvalidRaftPropertyException(
+                    DiscoveredNode.ACCEPT_LOSS,
+                    "is not true: " + refused.reason(),
+                    "Set " + DiscoveredNode.ACCEPT_LOSS + "=true if the application can fill that state again."
+                            + " Otherwise give each instance a volume, and use reactor-raft.dns.service or reactor-raft.members.",
+                    refused);
+        }
+        return refused(PREFIX + NodeConfig.propertyName(refused.setting()), refused);
+    }
+
+    private static InvalidRaftPropertyException refused(String property, IllegalArgumentException refused) {
+        return new InvalidRaftPropertyException(
+                property, String.valueOf(refused.getMessage()), "Correct " + property + ".", refused);
+    }
+}

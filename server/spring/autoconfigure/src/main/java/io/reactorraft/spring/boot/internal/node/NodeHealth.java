@@ -1,0 +1,124 @@
+package io.reactorraft.spring.boot.internal.node;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.DiscoveryStatus;
+import io.reactorraft.Leadership;
+import io.reactorraft.Peer;
+import io.reactorraft.RaftNode;
+import io.reactorraft.RaftStatus;
+import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
+import io.reactorraft.spring.boot.internal.form.HealthReport;
+import io.reactorraft.spring.boot.internal.form.HealthReport.Status;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The health of the node. */
+final class NodeHealth {
+    /** While one of these lasts, this instance applies nothing, so no job can run on it. */
+    private static final Set<Alarm.Kind> STOP_WORK =
+            Set.of(Alarm.Kind.DISK_FULL, Alarm.Kind.DISK_STALLED, Alarm.Kind.SLOW_APPLY);
+
+    private final RaftNode<?, ?> node;
+    private final NodeRunner runner;
+
+    NodeHealth(RaftNode<?, ?> node, NodeRunner runner) {
+        this.node = node;
+        this.runner = runner;
+    }
+
+    HealthReport report() {
+        RaftStatus status = node.status();
+        Leadership leadership = status.leadership();
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("id", node.id());
+        details.put("role", leadership.role().name());
+        details.put("term", leadership.term());
+        if (leadership.leaderId() != null) {
+            details.put("leader", leadership.leaderId());
+        }
+        status.peers().forEach(peer -> describe(peer, details));
+        List<String> alarms = status.alarms().stream().map(Alarm::message).toList();
+        if (!alarms.isEmpty()) {
+            details.put("alarms", alarms);
+        }
+        node.selfManaged().ifPresent(group -> details.put("discovery", DiscoveryReport.document(group.status())));
+        String ended = runner.ended();
+        String missing = ended != null ? ended : missing(status);
+        if (missing != null) {
+            details.put("reason", missing);
+        }
+        if (ended != null || isHalted(status)) {
+            return new HealthReport(Status.DOWN, details);
+        }
+        if (missing == null) {
+            return new HealthReport(Status.UP, details);
+        }
+        boolean waits = runner.isGroupComing() && obstacle(status) == null;
+        return new HealthReport(waits ? Status.WAITING : Status.OUT_OF_SERVICE, details);
+    }
+
+    private @Nullable String missing(RaftStatus status) {
+        String waits = runner.waitsFor();
+        if (waits != null) {
+            return waits;
+        }
+        if (isHalted(status)) {
+            return "the state machine failed on an entry";
+        }
+        String obstacle = obstacle(status);
+        if (obstacle != null) {
+            return obstacle;
+        }
+        DiscoveryStatus search =
+                node.selfManaged().map(SelfManagedGroup::status).orElse(null);
+        if (search != null) {
+            boolean serves = search.phase() == DiscoveryStatus.Phase.MEMBER
+                    && status.leadership().leaderId() != null;
+            return serves ? null : DiscoveryReport.reason(search, status.alarms());
+        }
+        if (status.leadership().leaderId() != null) {
+            return null;
+        }
+        for (Alarm alarm : status.alarms()) {
+            if (alarm.kind() == Alarm.Kind.NOT_FOUNDED) {
+                return alarm.message();
+            }
+        }
+        List<String> unreachable = status.peers().stream()
+                .filter(peer -> peer.contact() != null && !peer.contact().reachable())
+                .map(peer -> peer.member().id() + " at " + peer.member().address())
+                .toList();
+        return unreachable.isEmpty()
+                ? "no leader is known"
+                : "no leader is known; these members cannot be reached: " + String.join(", ", unreachable)
+                        + ". Start them. Only if a majority has lost its data for good, let one survivor go on alone with "
+                        + RecoveryProperties.FORCE;
+    }
+
+    private static @Nullable String obstacle(RaftStatus status) {
+        return status.alarms().stream()
+                .filter(alarm -> STOP_WORK.contains(alarm.kind()))
+                .map(alarm -> (alarm.kind() == Alarm.Kind.SLOW_APPLY ? "" : "this instance ") + alarm.message())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static boolean isHalted(RaftStatus status) {
+        return status.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
+    }
+
+    private static void describe(Peer peer, Map<String, Object> details) {
+        Peer.Contact contact = peer.contact();
+        if (contact != null) {
+            String failure = contact.lastFailure();
+            String state = contact.reachable()
+                    ? "reachable"
+                    : "unreachable since " + contact.since() + (failure == null ? "" : ": " + failure);
+            details.put("member " + peer.member().id(), state);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.reactorraft.spring.boot.internal.node;
+
+import io.reactorraft.RaftNode;
+import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
+import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/**
+ * Gives leadership up before everything else stops: {@link io.reactorraft.spring.LeaderOnly} methods end, streams of leadership complete,
+ * listeners hear of it, and another member takes over. With discovery, the instance also gives its vote away. The node itself goes on, and keeps its locks, until {@code NodeShutdown} stops it, behind the
+ * web server, so requests under way get their answers.
+ *
+ * <p>Where {@link NodeReadiness} does not wait until the node has started, this does.
+ */
+public final class NodeLifecycle implements SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
+
+    /** Leaderships with a name are decided in a moment, unless a member lacks the part that they need. */
+    private static final Duration FIRST_DECISIONS = Duration.ofSeconds(5);
+
+    private final RaftNode<?, ?> node;
+    private final NodeRunner runner;
+    private final Shutdown shutdown;
+    private final Leaving leaving;
+    private final boolean waits;
+    private volatile boolean running;
+
+    /** {@code waits}: whether the start of the context waits until the node has started. */
+    public NodeLifecycle(RaftNode<?, ?> node, NodeRunner runner, Shutdown shutdown, Leaving leaving, boolean waits) {
+        this.node = node;
+        this.runner = runner;
+        this.shutdown = shutdown;
+        this.leaving = leaving;
+        this.waits = waits;
+    }
+
+    /** On the main thread, which may wait. An application whose node cannot start does not start. */
+    @Override
+    public void start() {
+        runner.requireNotStopped();
+        if (waits) {
+            runner.awaitOpened();
+            runner.firstGroup().applicationIsReady();
+        }
+        leaving.guards().stand();
+        if (node.status().leadership().leading()) { // at once, as in tests: then no job should miss its first run
+            leaving.guards()
+                    .decided()
+                    .timeout(FIRST_DECISIONS, Mono.empty())
+                    .onErrorComplete()
+                    .block();
+        }
+        running = true;
+    }
+
+    @Override
+    public void stop() {
+        stop(() -> {});
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+        running = false;
+        shutdown.begin();
+        leaving.begin(node.selfManaged().isPresent() ? giveTheVoteAway() : handOver())
+                .onErrorComplete() // is logged there
+                .doFinally(signal -> callback.run())
+                .subscribe();
+    }
+
+    /**
+     * Begins at once, since all instances of a rollout may stop together. Only a leader keeps its vote until the result is subscribed,
+     * which is when its calls have ended and its listeners know.
+     */
+    private Mono<Void> giveTheVoteAway() {
+        Sinks.Empty<Void> callsEnded = Sinks.empty();
+        node.beforeHandover(over -> callsEnded.asMono());
+        shutdown.beforeNodeStops(() -> leaving.awaitLastCalls().doFinally(signal -> callsEnded.tryEmitEmpty()));
+        Mono<Void> given = node.prepareToStop().cache();
+        given.subscribe(nothing -> {}, failed -> LOG.warn("The vote is given away when the node stops", failed));
+        return given.doFirst(callsEnded::tryEmitEmpty).timeout(shutdown.grace(), Mono.empty());
+    }
+
+    /** With fixed members the vote stays, and only leadership moves. */
+    private Mono<Void> handOver() {
+        shutdown.beforeNodeStops(leaving::awaitLastCalls);
+        Mono<Void> handover = Mono.defer(
+                        () -> node.status().leadership().leading() ? Handover.toBestVoter(node) : Mono.empty())
+                .doOnError(error -> LOG.info("Leadership is handed over when the node stops: {}", error.getMessage()))
+                .onErrorComplete()
+                .then();
+        Mono<Void> repeats = Handover.repeatWhile(
+                        () -> node.status().leadership().leading(), handover)
+                .takeUntilOther(node.closed().onErrorComplete());
+        return handover.doOnSuccess(first -> repeats.subscribe(
+                nothing -> {}, failed -> LOG.warn("Leadership is handed over when the node stops", failed)));
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    /** What starts last stops first. */
+    @Override
+    public int getPhase() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** For Spring 7, which pauses the contexts of tests: a node that was stopped cannot start again. */
+    public boolean isPauseable() {
+        return false;
+    }
+}

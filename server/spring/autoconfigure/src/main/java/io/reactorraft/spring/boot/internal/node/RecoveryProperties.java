@@ -1,0 +1,40 @@
+package io.reactorraft.spring.boot.internal.node;
+
+import io.reactorraft.RaftNodeBuilder;
+import io.reactorraft.spring.boot.InvalidRaftPropertyException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+
+/**
+ * The way on after a majority of the members is lost for good.
+ *
+ * @param forceNewCluster The survivor that goes on alone, as ID@LASTINDEX. Writes that only the lost members had are gone. Acts once,
+ *     and only on the member of that id whose log ends at that index, so all instances may have the property.
+ */
+@ConfigurationProperties("reactor-raft")
+public record RecoveryProperties(@Nullable String forceNewCluster) {
+    public static final String FORCE = "reactor-raft.force-new-cluster";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryProperties.class);
+    private static final Pattern SURVIVOR = Pattern.compile("[\"']?([^\\s\"']+?)\\s*@\\s*(\\d{1,18})[\"']?");
+
+    public void applyTo(RaftNodeBuilder<?, ?> builder) {
+        if (forceNewCluster == null || forceNewCluster.isBlank()) {
+            return;
+        }
+        Matcher asked = SURVIVOR.matcher(forceNewCluster.strip());
+        if (!asked.matches()) {
+            throw new InvalidRaftPropertyException(
+                    FORCE,
+                    "'" + forceNewCluster + "' is not ID@LASTINDEX",
+                    "Set it to the id of the survivor and the end of its log, for instance n1@4711. The survivor's log and"
+                            + " GET /actuator/raft show that index.",
+                    null);
+        }
+        builder.forceNewCluster(asked.group(1), Long.parseLong(asked.group(2)), LOG::warn);
+    }
+}

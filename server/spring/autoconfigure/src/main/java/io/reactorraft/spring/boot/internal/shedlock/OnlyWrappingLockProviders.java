@@ -1,0 +1,53 @@
+package io.reactorraft.spring.boot.internal.shedlock;
+
+import java.lang.reflect.Executable;
+import java.util.Objects;
+import java.util.stream.Stream;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.ConfigurationCondition;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.core.type.MethodMetadata;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The application has no {@link LockProvider}, or a {@code @Primary} one that injects another provider. Beside any other provider the
+ * starter's would do harm: ShedLock 6 ignores {@code @Primary}, and fails each job if there are two providers.
+ */
+public final class OnlyWrappingLockProviders implements ConfigurationCondition {
+
+    @Override
+    public ConfigurationPhase getConfigurationPhase() {
+        return ConfigurationPhase.REGISTER_BEAN;
+    }
+
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+        ConfigurableListableBeanFactory beans = Objects.requireNonNull(context.getBeanFactory());
+        return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, LockProvider.class, true, false))
+                .allMatch(name -> beans.containsBeanDefinition(name) && wraps(beans.getBeanDefinition(name), context));
+    }
+
+    private static boolean wraps(BeanDefinition provider, ConditionContext context) {
+        return provider.isPrimary()
+                && provider instanceof AnnotatedBeanDefinition annotated
+                && makers(annotated, context)
+                        .flatMap(maker -> Stream.of(maker.getParameterTypes()))
+                        .anyMatch(LockProvider.class::isAssignableFrom);
+    }
+
+    /** The {@code @Bean} method, or the constructors of a component. */
+    private static Stream<? extends Executable> makers(AnnotatedBeanDefinition bean, ConditionContext context) {
+        MethodMetadata factory = bean.getFactoryMethodMetadata();
+        String name = factory == null ? bean.getMetadata().getClassName() : factory.getDeclaringClassName();
+        Class<?> type = ClassUtils.resolveClassName(name, context.getClassLoader());
+        return factory == null
+                ? Stream.of(type.getDeclaredConstructors())
+                : Stream.of(type.getDeclaredMethods())
+                        .filter(method -> method.getName().equals(factory.getMethodName()));
+    }
+}

@@ -1,0 +1,55 @@
+package io.reactorraft.spring.boot.internal.leader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.coordination.Election;
+import io.reactorraft.coordination.Grant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.test.publisher.TestPublisher;
+
+class NamedCandidateTest {
+    private static final Grant GRANT = new Grant("feed", 7);
+
+    /** Leads at once, until its subscriber cancels. */
+    private static final class Led implements Election {
+        @Override
+        public <T> Flux<T> whileLeader(Function<? super Grant, ? extends Publisher<? extends T>> work) {
+            return Flux.from(work.apply(GRANT));
+        }
+
+        @Override
+        public Optional<Grant> grant() {
+            return Optional.of(GRANT);
+        }
+
+        @Override
+        public Flux<Optional<String>> leader() {
+            return Flux.never();
+        }
+    }
+
+    /** The thread that loses a leadership has others to cancel, and keeps the session alive. */
+    @Test
+    void workIsCancelledAtOnceAndItsCallerIsToldOnAnotherThread() {
+        NamedCandidate leadership = new NamedCandidate("feed", new Led(), () -> "n1", leads -> {});
+        assertThat(leadership.isHeld()).isFalse();
+        leadership.stand();
+        assertThat(leadership.isHeld()).isTrue();
+
+        TestPublisher<Object> work = TestPublisher.create();
+        CompletableFuture<Thread> told = new CompletableFuture<>();
+        Objects.requireNonNull(leadership.untilLoss())
+                .apply(work.flux())
+                .subscribe(value -> {}, told::completeExceptionally, () -> told.complete(Thread.currentThread()));
+        leadership.withdraw();
+
+        work.assertCancelled();
+        assertThat(told.join()).isNotEqualTo(Thread.currentThread());
+    }
+}

@@ -1,0 +1,239 @@
+package io.reactorraft.spring.boot.internal.leader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.boot.SettableLeadership;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.test.StepVerifier;
+import reactor.test.publisher.TestPublisher;
+
+/** Methods that need a leadership with a name, which the test gives and takes. */
+class NamedLeaderOnlyTest {
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    private final Map<String, Seat> seats = new ConcurrentHashMap<>();
+    private final SettableLeadership group = new SettableLeadership();
+    private final ApplicationContextRunner withoutLibrary = new ApplicationContextRunner()
+            .withBean(LeaderOnlyProcessor.class, LeaderOnlyProcessor::new)
+            .withBean(SettableLeadership.class, () -> group);
+    private final ApplicationContextRunner runner =
+            withoutLibrary.withBean(NamedLeaderships.class, () -> name -> seats.computeIfAbsent(name, Seat::new));
+
+    private static final class Seat implements NamedLeaderships.Candidate {
+        private Sinks.@Nullable Empty<Void> over;
+
+        Seat(String name) {
+            assertThat(name).isNotEmpty();
+        }
+
+        void give() {
+            over = Sinks.empty();
+        }
+
+        void take() {
+            Sinks.Empty<Void> ending = over;
+            over = null;
+            if (ending != null) {
+                ending.tryEmitEmpty().orThrow();
+            }
+        }
+
+        @Override
+        public boolean isHeld() {
+            return over != null;
+        }
+
+        @Override
+        public @Nullable UnaryOperator<Flux<Object>> untilLoss() {
+            Sinks.Empty<Void> current = over;
+            return current == null ? null : work -> work.takeUntilOther(current.asMono());
+        }
+
+        @Override
+        public void stand() {}
+
+        @Override
+        public void withdraw() {}
+
+        @Override
+        public Mono<Void> decided() {
+            return Mono.empty();
+        }
+    }
+
+    @LeaderOnly("reports")
+    static class Jobs {
+        private final AtomicInteger runs = new AtomicInteger();
+        private final TestPublisher<Integer> stream = TestPublisher.create();
+
+        public void report() {
+            runs.addAndGet(1);
+        }
+
+        @LeaderOnly("invoices")
+        void invoice() {
+            runs.addAndGet(10);
+        }
+
+        @LeaderOnly
+        void lead() {
+            runs.addAndGet(100);
+        }
+
+        @LeaderOnly("invoices")
+        Flux<Integer> stream() {
+            return stream.flux();
+        }
+    }
+
+    private Seat seat(String name) {
+        return Objects.requireNonNull(seats.get(name), name);
+    }
+
+    @Test
+    void eachMethodNeedsItsOwnLeadership() {
+        Jobs target = new Jobs();
+        runner.withBean(Jobs.class, () -> target).run(context -> {
+            assertThat(seats).containsOnlyKeys("invoices", "reports");
+            Jobs jobs = context.getBean(Jobs.class);
+            Runnable all = () -> {
+                jobs.report();
+                jobs.invoice();
+                jobs.lead();
+            };
+            all.run();
+            assertThat(target.runs).hasValue(0);
+            seat("invoices").give();
+            all.run();
+            assertThat(target.runs).hasValue(10);
+            seat("invoices").take();
+            seat("reports").give();
+            all.run();
+            assertThat(target.runs).hasValue(11);
+            seat("reports").take();
+            group.lead(1);
+            all.run();
+            assertThat(target.runs).hasValue(111);
+        });
+    }
+
+    @Test
+    void aPublisherIsCancelledWhenItsLeadershipIsLost() {
+        Jobs target = new Jobs();
+        runner.withBean(Jobs.class, () -> target).run(context -> {
+            group.lead(1);
+            Flux<Integer> work = context.getBean(Jobs.class).stream();
+            StepVerifier.create(work).expectComplete().verify(SOON);
+            seat("invoices").give();
+            StepVerifier.create(work)
+                    .then(() -> group.follow(2)) // means nothing here
+                    .then(() -> target.stream.next(8))
+                    .expectNext(8)
+                    .then(seat("invoices")::take)
+                    .expectComplete()
+                    .verify(SOON);
+            target.stream.assertCancelled(1);
+        });
+    }
+
+    static class Regional {
+        @LeaderOnly("sync-${region}")
+        String sync() {
+            return "synced";
+        }
+
+        @LeaderOnly("#{'${region}'.toUpperCase()}")
+        void shout() {}
+
+        @LeaderOnly("${job:mail}")
+        void mail() {}
+    }
+
+    @Test
+    void aNameMayHavePlaceholdersAndExpressions() {
+        runner.withBean(Regional.class)
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new MapPropertySource("file", Map.of("region", "east "))))
+                .run(context -> {
+                    assertThat(seats).containsOnlyKeys("sync-east", "EAST", "mail");
+                    assertThat(context.getBean(Regional.class).sync()).isNull();
+                    seat("sync-east").give();
+                    assertThat(context.getBean(Regional.class).sync()).isEqualTo("synced");
+                });
+    }
+
+    @Test
+    void aPlaceholderWithoutAValueIsRefused() {
+        ApplicationContextRunner lenient = runner.withBean(Regional.class);
+        for (ApplicationContextRunner each :
+                List.of(lenient, lenient.withBean(PropertySourcesPlaceholderConfigurer.class))) {
+            each.run(context -> assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("@LeaderOnly(")
+                    .hasMessageContaining("placeholder"));
+        }
+    }
+
+    @Lazy
+    static class Later extends Jobs {}
+
+    @Test
+    void withoutTheLibraryTheApplicationDoesNotStart() {
+        for (Class<?> type : new Class<?>[] {Jobs.class, Later.class}) {
+            withoutLibrary
+                    .withUserConfiguration(type)
+                    .run(context -> assertThat(context)
+                            .getFailure()
+                            .hasMessageContaining("@LeaderOnly(\"invoices\") on ")
+                            .hasMessageContaining("need the library reactor-raft-coordination"));
+        }
+    }
+
+    static class Needed {
+        @LeaderOnly("invoices")
+        @Scheduled(fixedDelay = 1000)
+        Mono<Void> run() {
+            return Mono.empty();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableScheduling
+    static class Circle {
+        @Bean
+        NamedLeaderships leaderships(Needed job) {
+            assertThat(job).isNotNull();
+            return Seat::new;
+        }
+    }
+
+    /** As the state machine of the node may be one. Spring calls such a method while it makes the bean. */
+    @Test
+    void aJobMayBePartOfWhatTheLeadershipsNeed() {
+        withoutLibrary
+                .withBean(Needed.class)
+                .withUserConfiguration(Circle.class)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+}

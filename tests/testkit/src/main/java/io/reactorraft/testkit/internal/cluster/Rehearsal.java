@@ -1,0 +1,175 @@
+package io.reactorraft.testkit.internal.cluster;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Committed;
+import io.reactorraft.RaftException;
+import io.reactorraft.StateMachine;
+import io.reactorraft.StateMachineTrial;
+import io.reactorraft.testkit.internal.world.ByteCounts;
+import io.reactorraft.testkit.internal.world.Recording;
+import io.reactorraft.testkit.internal.world.Story;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+
+/**
+ * Repeats what a cluster has applied on new state machines, without the cluster. It finds the usual mistakes of a state machine for certain,
+ * and names them; the cluster finds some of them by chance, and sees only that replicas differ.
+ */
+public final class Rehearsal<C, R> {
+    private final Supplier<? extends StateMachine<C, R>> machines;
+    private final Recording recording;
+
+    /** What a state machine made of all commands: its results, and the snapshot behind them. */
+    public record Outcome(List<ByteString> results, ByteCounts state) {}
+
+    /**
+     * The content of a snapshot.
+     *
+     * @param emitted the buffers themselves
+     * @param copies what they held when they came
+     */
+    private record Content(List<ByteBuffer> emitted, List<ByteBuffer> copies) {
+        static Content of(Flux<ByteBuffer> snapshot) {
+            Content content = new Content(new ArrayList<>(), new ArrayList<>());
+            snapshot.doOnNext(content::add).then().block();
+            content.requireUnchanged();
+            return content;
+        }
+
+        private void add(ByteBuffer buffer) {
+            emitted.add(buffer.duplicate());
+            copies.add(ByteBuffer.allocate(buffer.remaining())
+                    .put(buffer.duplicate())
+                    .flip());
+        }
+
+        void requireUnchanged() {
+            if (!emitted.equals(copies)) {
+                throw new MistakeException(
+                        "snapshot() fills one buffer again: a buffer that it had emitted has other content"
+                                + " now. Emit a new buffer each time");
+            }
+        }
+
+        ByteCounts counts() {
+            ByteCounts counts = new ByteCounts();
+            copies.forEach(counts::add);
+            return counts;
+        }
+    }
+
+    /** A mistake, in the words for its author. */
+    private static final class MistakeException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        MistakeException(String message) {
+            super(message);
+        }
+    }
+
+    public Rehearsal(Supplier<? extends StateMachine<C, R>> machines, Recording recording) {
+        this.machines = machines;
+        this.recording = recording;
+    }
+
+    /** What is wrong with the state machine; null: nothing that is found here. */
+    public @Nullable String mistake() {
+        StateMachine<C, R> first = machines.get();
+        List<Committed<C>> commands = recording.decoded(first.commandCodec());
+        if (commands.isEmpty()) {
+            return null;
+        }
+        int half = commands.size() / 2;
+        int version = commands.get(half).version();
+        try {
+            List<ByteString> results = apply(first, commands.subList(0, half));
+            Flux<ByteBuffer> captured = first.snapshot(version);
+            Content then = Content.of(first.snapshot(version));
+            requireEqual(
+                    then,
+                    Content.of(first.snapshot(version)),
+                    "snapshot() is not deterministic: two snapshots of the same"
+                            + " state differ. It has to depend on the state alone");
+            results.addAll(apply(first, commands.subList(half, commands.size())));
+            Content now = Content.of(first.snapshot(version));
+            then.requireUnchanged();
+            requireEqual(
+                    then,
+                    Content.of(captured),
+                    "snapshot() reads the state too late: its Flux shows commands that were"
+                            + " applied after snapshot() had returned. Copy the state first, and return a Flux of the copy");
+            requireRestored(first, then, now, version);
+            return new Outcome(results, now.counts()).equals(outcome()) ? null : unequal();
+        } catch (MistakeException found) {
+            return found.getMessage();
+        } catch (RuntimeException thrown) {
+            return "the state machine throws " + thrown + Story.at(thrown);
+        }
+    }
+
+    private static void requireEqual(Content one, Content other, String otherwise) {
+        if (!one.counts().equals(other.counts())) {
+            throw new MistakeException(otherwise);
+        }
+    }
+
+    /** A new state machine and a used one load snapshots. */
+    private void requireRestored(StateMachine<C, R> used, Content then, Content now, int version) {
+        StateMachine<C, R> empty = machines.get();
+        ByteCounts untouched = Content.of(empty.snapshot(version)).counts();
+        load(empty, now);
+        Content loaded = Content.of(empty.snapshot(version));
+        requireEqual(
+                now,
+                loaded,
+                loaded.counts().equals(untouched)
+                        ? "restore() does nothing: a new state machine is the same after it as before"
+                        : "restore() does not bring back what snapshot() wrote: the next snapshot differs");
+        load(used, then);
+        requireEqual(
+                then,
+                Content.of(used.snapshot(version)),
+                "restore() keeps old content: it has to replace the whole state, also that of a state machine in use");
+    }
+
+    private static void load(StateMachine<?, ?> machine, Content snapshot) {
+        Throwable refused = StateMachineTrial.restore(machine, snapshot.copies());
+        if (refused != null) {
+            throw new MistakeException("restore() fails on what snapshot() wrote: " + refused.getMessage());
+        }
+    }
+
+    /** All commands on a new state machine. */
+    public Outcome outcome() {
+        StateMachine<C, R> machine = machines.get();
+        List<Committed<C>> commands = recording.decoded(machine.commandCodec());
+        int version = commands.isEmpty() ? 1 : commands.get(commands.size() / 2).version();
+        List<ByteString> results = apply(machine, commands);
+        return new Outcome(results, Content.of(machine.snapshot(version)).counts());
+    }
+
+    public static String unequal() {
+        return "apply() is not deterministic: the same commands gave another result when they were repeated. It may ask a clock, random"
+                + " numbers or anything else beside the command and the state. Use Committed.time() for the time";
+    }
+
+    private List<ByteString> apply(StateMachine<C, R> machine, List<Committed<C>> commands) {
+        List<ByteString> results = new ArrayList<>();
+        for (Committed<C> each : commands) {
+            try {
+                R result = machine.apply(each);
+                results.add(
+                        result == null
+                                ? ByteString.EMPTY
+                                : ByteString.copyFrom(machine.resultCodec().encode(result)));
+            } catch (RaftException.Rejected rejected) {
+                results.add(ByteString.copyFromUtf8("rejected: " + rejected.getMessage()));
+            }
+        }
+        return results;
+    }
+}

@@ -1,0 +1,29 @@
+package io.reactorraft.testkit.internal.world;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * How often each byte occurs in a snapshot. Two snapshots of one state have equal counts, even if a hash map wrote its entries
+ * in another order. One thread at a time.
+ */
+public final class ByteCounts {
+    private final long[] counts = new long[256];
+
+    /** Counts the remaining bytes, and leaves the buffer as it is. */
+    public void add(ByteBuffer buffer) {
+        for (int i = buffer.position(); i < buffer.limit(); i++) {
+            counts[buffer.get(i) & 0xFF]++;
+        }
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ByteCounts that && Arrays.equals(counts, that.counts);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(counts);
+    }
+}
