@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /** A process of {@code FileHandlesTest}: does what each line of its input says, and tells the result. */
@@ -30,10 +31,18 @@ public final class MemberWithFewHandles {
             TransportNode peer = cluster.start("b");
             member.ear().answering(Mono::just);
             peer.request(member.address(), "warm up"); // so that no class has yet to be opened
+            // Unlike a jar, a folder of classes needs a handle for each class, and one that failed to load stays
+            // missing.
+            new QuietLog(LoggerFactory.getLogger(MemberWithFewHandles.class), System::nanoTime)
+                    .warn("warm up", "warm up");
             System.out.println("listens on " + member.address());
             for (String command = commands.readLine(); command != null; command = commands.readLine()) {
                 switch (command) {
                     case "open files" -> {
+                        // The kernel completes connections long before a busy member takes them.
+                        member.await(
+                                "runs short of handles",
+                                node -> !log.containing("file handles").isEmpty());
                         member.await(
                                 "can open files", node -> canOpenFiles()); // refused connections take a moment to close
                         System.out.println("opened " + FILES + " files");
