@@ -3,6 +3,7 @@ package io.reactorraft.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.benchmarks.load.ResultLine;
+import io.reactorraft.harness.FullCampaign;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -79,6 +80,7 @@ class RealClusterTest {
     }
 
     @Test
+    @FullCampaign
     void aKilledLeaderIsFollowedByAnother() {
         run("failover", "--times", "1");
         assertThat(resultLines())

@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.testkit.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Processes that are members of many groups, each process with one transport and one log. Every group takes writes all the time, and some
  * gain, lose or exchange members. No other group may notice. Each write adds 1 to a sum, so if one was lost, two have the same result.
  */
-@Tag("campaign")
+@FullCampaign
 class GroupsInProcessesTest {
     private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
     private static final int OF_A_FATE = 4;

@@ -8,12 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members change under writes, reads and a watch that never rest: nothing acknowledged is lost, no event missed or doubled. */
-@Tag("campaign")
+@FullCampaign
 class RollingReplacementTest {
 
     private static final Duration SOON = ServerCluster.SOON;
@@ -22,7 +21,6 @@ class RollingReplacementTest {
     Path directory;
 
     @Test
-    @FullCampaign
     void allThreeAreReplacedOneAfterAnother() throws InterruptedException {
         try (ServerCluster cluster = ServerCluster.start(directory);
                 WritesOnce load = new WritesOnce(cluster.members());

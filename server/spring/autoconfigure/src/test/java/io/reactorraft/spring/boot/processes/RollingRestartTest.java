@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.harness.Java;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.testkit.FreePorts;
@@ -14,12 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes are restarted one after another, as a deployment does it, while a job of the leader runs all the time. */
-@Tag("campaign")
+@FullCampaign
 class RollingRestartTest {
     private static final long MOST_PAUSE_MILLIS = 2000;
 
