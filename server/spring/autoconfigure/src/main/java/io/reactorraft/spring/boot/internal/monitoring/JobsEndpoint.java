@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot.internal.monitoring;
 
-import io.reactorraft.RaftException;
+import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.refusal;
+
 import io.reactorraft.coordination.CoordinationAdmin;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -28,9 +29,6 @@ public final class JobsEndpoint {
 
     /** The group's requests give up earlier. */
     private static final Duration LONGEST = Duration.ofMinutes(5);
-
-    private static final int UNPROCESSABLE = 422;
-    private static final int UNKNOWN_OUTCOME = 504;
 
     private final Supplier<CoordinationAdmin> admin;
     private final boolean hasMemory;
@@ -100,24 +98,6 @@ public final class JobsEndpoint {
 
     private static WebEndpointResponse<Map<String, Object>> answer(
             Mono<WebEndpointResponse<Map<String, Object>>> request) {
-        return request.onErrorResume(
-                        failed -> failed instanceof RaftException || failed instanceof IllegalArgumentException,
-                        failed -> Mono.just(refusal(status(failed), String.valueOf(failed.getMessage()))))
-                .blockOptional(LONGEST)
-                .orElseThrow();
-    }
-
-    /** Only 504 means that it may have been done. */
-    private static int status(Throwable failed) {
-        if (failed instanceof RaftException.Rejected || failed instanceof IllegalArgumentException) {
-            return UNPROCESSABLE;
-        }
-        return failed instanceof RaftException.OutcomeUnknown
-                ? UNKNOWN_OUTCOME
-                : WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
-    }
-
-    private static WebEndpointResponse<Map<String, Object>> refusal(int status, String reason) {
-        return new WebEndpointResponse<>(Map.of("reason", reason), status);
+        return EndpointAnswers.await(request, LONGEST);
     }
 }

@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot.internal.monitoring;
 
+import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.refusal;
+
 import io.reactorraft.Alarm;
 import io.reactorraft.Leadership;
 import io.reactorraft.Member;
@@ -42,8 +44,6 @@ public final class RaftEndpoint {
 
     /** The node itself gives up earlier. */
     private static final Duration LONGEST = Duration.ofMinutes(5);
-
-    private static final int UNPROCESSABLE = 422;
 
     private final RaftNode<?, ?> node;
     private final EndpointAccess access;
@@ -203,27 +203,6 @@ public final class RaftEndpoint {
     }
 
     private static WebEndpointResponse<Map<String, Object>> answer(Supplier<Mono<Map<String, Object>>> request) {
-        return Mono.defer(request)
-                .map(WebEndpointResponse::new)
-                .onErrorResume(
-                        RaftException.class,
-                        refused -> Mono.just(refusal(status(refused), String.valueOf(refused.getMessage()))))
-                .onErrorResume(
-                        IllegalArgumentException.class, // no member can have such an id
-                        wrong -> Mono.just(refusal(UNPROCESSABLE, String.valueOf(wrong.getMessage()))))
-                .blockOptional(LONGEST)
-                .orElseThrow();
-    }
-
-    /** Only 504 means that it may have been done. */
-    private static int status(RaftException refused) {
-        if (refused instanceof RaftException.Rejected) {
-            return UNPROCESSABLE;
-        }
-        return refused instanceof RaftException.OutcomeUnknown ? 504 : 503;
-    }
-
-    private static WebEndpointResponse<Map<String, Object>> refusal(int status, String reason) {
-        return new WebEndpointResponse<>(Map.of("reason", reason), status);
+        return EndpointAnswers.await(Mono.defer(request).map(WebEndpointResponse::new), LONGEST);
     }
 }

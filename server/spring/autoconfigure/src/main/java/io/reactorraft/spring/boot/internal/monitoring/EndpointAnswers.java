@@ -1,0 +1,39 @@
+package io.reactorraft.spring.boot.internal.monitoring;
+
+import io.reactorraft.RaftException;
+import java.time.Duration;
+import java.util.Map;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import reactor.core.publisher.Mono;
+
+/** How both endpoints wait for the group, and tell of a refusal. */
+final class EndpointAnswers {
+    static final int UNPROCESSABLE = 422;
+
+    /** Only this status means that a failed request may have been carried out. */
+    private static final int UNKNOWN_OUTCOME = 504;
+
+    private EndpointAnswers() {}
+
+    static WebEndpointResponse<Map<String, Object>> await(
+            Mono<WebEndpointResponse<Map<String, Object>>> request, Duration longest) {
+        return request.onErrorResume(
+                        failed -> failed instanceof RaftException || failed instanceof IllegalArgumentException,
+                        failed -> Mono.just(refusal(status(failed), String.valueOf(failed.getMessage()))))
+                .blockOptional(longest)
+                .orElseThrow();
+    }
+
+    static WebEndpointResponse<Map<String, Object>> refusal(int status, String reason) {
+        return new WebEndpointResponse<>(Map.of("reason", reason), status);
+    }
+
+    private static int status(Throwable failed) {
+        if (failed instanceof RaftException.Rejected || failed instanceof IllegalArgumentException) {
+            return UNPROCESSABLE;
+        }
+        return failed instanceof RaftException.OutcomeUnknown
+                ? UNKNOWN_OUTCOME
+                : WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
+    }
+}
