@@ -61,7 +61,7 @@ public class RaftAutoConfiguration {
             RaftProperties properties,
             RaftConfig config,
             ObjectProvider<StateMachine<?, ?>> stateMachine,
-            InjectedNode injected,
+            InjectedNode.Factory injected,
             ConfigurableListableBeanFactory beans,
             Environment environment) {
         NodeAssembly assembly = new NodeAssembly(properties, environment);
@@ -85,8 +85,8 @@ public class RaftAutoConfiguration {
     }
 
     @Bean
-    InjectedNode raftInjectedNode(LeadershipStreams streams, EarlyStart early) {
-        return new InjectedNode(streams, early);
+    InjectedNode.Factory raftInjectedNode(LeadershipStreams streams, EarlyStart early) {
+        return new InjectedNode.Factory(streams, early);
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.locks;
 
+import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.backend.OnBackend;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -14,6 +15,8 @@ public final class CoordinationProcessor implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return bean instanceof OnBackend ? calls.getObject().watch(bean) : bean;
+        return bean instanceof OnBackend && bean instanceof Coordination ours
+                ? new WatchedCoordination(ours, calls.getObject())
+                : bean;
     }
 }

@@ -18,10 +18,10 @@ public final class LockWaits {
     }
 
     /** As {@link FencedLock#hold(Function)}. */
-    Mono<Object> hold(FencedLock lock, Function<? super Grant, ? extends Mono<?>> work) {
+    <T> Mono<T> hold(FencedLock lock, Function<? super Grant, ? extends Mono<? extends T>> work) {
         return Mono.defer(() -> {
             Wait wait = new Wait();
-            return lock.<Object>hold(grant -> {
+            return lock.<T>hold(grant -> {
                         wait.end(true);
                         return work.apply(grant);
                     })

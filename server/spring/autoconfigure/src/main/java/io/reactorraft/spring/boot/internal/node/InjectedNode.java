@@ -1,50 +1,196 @@
 package io.reactorraft.spring.boot.internal.node;
 
+import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
+import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
+import io.reactorraft.Membership;
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftPart;
+import io.reactorraft.RaftStatus;
+import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.Session;
+import io.reactorraft.SnapshotMeta;
+import io.reactorraft.StateMachine;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Fits the node into the life of the application. A bean may wait for {@code ready()}, a write or a read while it is made. The node's streams of leadership,
- * and its leader-only work, end when a shutdown begins.
+ * Fits the node into the life of the application. A bean may wait for {@code ready()}, a write or a read while it is made. The node's
+ * streams of leadership, and its leader-only work, end when a shutdown begins. Not final, so that Spring can advise the bean.
  */
-public record InjectedNode(LeadershipStreams streams, EarlyStart early) {
+public class InjectedNode<C, R> implements RaftNode<C, R> {
+    private final RaftNode<C, R> node;
+    private final LeadershipStreams streams;
+    private final EarlyStart early;
 
-    public RaftNode<?, ?> of(RaftNode<?, ?> node) {
-        return (RaftNode<?, ?>) Proxy.newProxyInstance(
-                RaftNode.class.getClassLoader(),
-                new Class<?>[] {RaftNode.class},
-                (proxy, method, arguments) -> call(node, proxy, method, arguments));
+    /** The beans that such a node needs. */
+    public record Factory(LeadershipStreams streams, EarlyStart early) {
+        public <C, R> RaftNode<C, R> of(RaftNode<C, R> node) {
+            return new InjectedNode<>(node, streams, early);
+        }
     }
 
-    @SuppressWarnings("unchecked")
-    private @Nullable Object call(RaftNode<?, ?> node, Object proxy, Method method, Object @Nullable [] arguments)
-            throws Throwable {
-        if (method.getName().equals("equals")) {
-            return arguments != null && proxy == arguments[0];
-        }
-        try {
-            Object result = method.invoke(node, arguments);
-            return switch (method.getName()) {
-                case "leadership" -> streams.untilTheEnd((Flux<Leadership>) result);
-                case "whileLeader" -> ((Flux<?>) result).takeUntilOther(streams.ended());
-                case "ready" -> early.ifBlockedOn(((Mono<Void>) result).flux()).then();
-                case "propose", "session", "read", "readIndex" ->
-                    arguments != null && arguments[0] == Consistency.STALE
-                            ? result
-                            : early.afterFirstGroup((Mono<?>) result);
-                case "proposeAll" -> early.afterFirstGroup((Flux<?>) result);
-                default -> result;
-            };
-        } catch (InvocationTargetException failed) {
-            throw failed.getTargetException();
-        }
+    protected InjectedNode(RaftNode<C, R> node, LeadershipStreams streams, EarlyStart early) {
+        this.node = node;
+        this.streams = streams;
+        this.early = early;
+    }
+
+    @Override
+    public Flux<Leadership> leadership() {
+        return streams.untilTheEnd(node.leadership());
+    }
+
+    @Override
+    public <T> Flux<T> whileLeader(Function<? super Leadership, ? extends Publisher<? extends T>> work) {
+        return node.<T>whileLeader(work).takeUntilOther(streams.ended());
+    }
+
+    @Override
+    public Mono<Void> ready() {
+        return early.ifBlockedOn(node.ready().flux()).then();
+    }
+
+    @Override
+    public Mono<Applied<R>> propose(C command) {
+        return early.afterFirstGroup(node.propose(command));
+    }
+
+    @Override
+    public Flux<Applied<R>> proposeAll(Publisher<? extends C> commands) {
+        return early.afterFirstGroup(node.proposeAll(commands));
+    }
+
+    @Override
+    public Mono<Session<C, R>> session() {
+        return early.afterFirstGroup(node.session());
+    }
+
+    @Override
+    public <T> Mono<T> read(Supplier<? extends @Nullable T> query) {
+        return early.afterFirstGroup(node.<T>read(query));
+    }
+
+    @Override
+    public <T> Mono<T> read(Consistency consistency, Supplier<? extends @Nullable T> query) {
+        return unlessStale(consistency, node.read(consistency, query));
+    }
+
+    @Override
+    public Mono<Long> readIndex(Consistency consistency) {
+        return unlessStale(consistency, node.readIndex(consistency));
+    }
+
+    private <T> Mono<T> unlessStale(Consistency consistency, Mono<T> read) {
+        return consistency == Consistency.STALE ? read : early.afterFirstGroup(read);
+    }
+
+    @Override
+    public String id() {
+        return node.id();
+    }
+
+    @Override
+    public String groupId() {
+        return node.groupId();
+    }
+
+    @Override
+    public RaftStatus status() {
+        return node.status();
+    }
+
+    @Override
+    public Mono<Void> start() {
+        return node.start();
+    }
+
+    @Override
+    public Mono<Void> prepareToStop() {
+        return node.prepareToStop();
+    }
+
+    @Override
+    public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
+        return node.beforeHandover(drain);
+    }
+
+    @Override
+    public Optional<SelfManagedGroup> selfManaged() {
+        return node.selfManaged();
+    }
+
+    @Override
+    public Mono<Void> stop() {
+        return node.stop();
+    }
+
+    @Override
+    public Mono<Ending> closed() {
+        return node.closed();
+    }
+
+    @Override
+    public <T> Mono<T> leaderOnly(Function<? super Leadership, ? extends Mono<? extends T>> work) {
+        return node.leaderOnly(work);
+    }
+
+    @Override
+    public Mono<Leadership> transferLeadership(String toId) {
+        return node.transferLeadership(toId);
+    }
+
+    @Override
+    public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
+        return node.part(type);
+    }
+
+    @Override
+    public Mono<Void> skip(long index) {
+        return node.skip(index);
+    }
+
+    @Override
+    public Mono<Void> skip(long index, Set<String> absentVoters) {
+        return node.skip(index, absentVoters);
+    }
+
+    @Override
+    public boolean hasLeaseReads() {
+        return node.hasLeaseReads();
+    }
+
+    @Override
+    public Mono<Void> setLeaseReads(boolean on) {
+        return node.setLeaseReads(on);
+    }
+
+    @Override
+    public Membership membership() {
+        return node.membership();
+    }
+
+    @Override
+    public Mono<SnapshotMeta> snapshot() {
+        return node.snapshot();
+    }
+
+    @Override
+    public <T> Mono<T> inspect(Supplier<? extends @Nullable T> query) {
+        return node.inspect(query);
+    }
+
+    @Override
+    public String toString() {
+        return node.toString();
     }
 }
