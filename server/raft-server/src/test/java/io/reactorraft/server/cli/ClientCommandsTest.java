@@ -11,7 +11,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -105,113 +104,6 @@ class ClientCommandsTest {
     void aSnapshotIsTakenAndSaysUpToWhere() {
         assertThat(run("snapshot")).isEqualTo(new Ran(0, "snapshot at index 7, 4096 bytes\n", ""));
         assertThat(run("snapshot", "-o", "json").out()).isEqualTo("{\"index\":7,\"bytes\":4096,\"term\":3}\n");
-    }
-
-    @Test
-    void aBackupIsWrittenAndChecked() throws IOException {
-        run("put", "a", "1");
-        run("put", "b", "2");
-        String file = directory.resolve("store.backup").toString();
-        assertThat(run("backup", "--to", file).out())
-                .startsWith("backup of revision 2, ")
-                .contains(file);
-        Ran again = run("backup", "--to", file);
-        assertThat(again.code()).isEqualTo(1);
-        assertThat(again.err()).contains("exists: give another name").hasLineCount(1);
-
-        Ran checked = Ran.run(Map.of(), "restore", "--from", file, "--check");
-        assertThat(checked.code()).as(checked.err()).isZero();
-        assertThat(checked.out()).contains("revision 2 of cluster test", "whole");
-
-        byte[] bytes = Files.readAllBytes(Path.of(file));
-        bytes[bytes.length / 2] ^= 1;
-        Path damaged = Files.write(directory.resolve("damaged"), bytes);
-        Ran refused = Ran.run(Map.of(), "restore", "--from", damaged.toString(), "--check");
-        assertThat(refused.code()).isEqualTo(1);
-        assertThat(refused.err()).contains(damaged + ":", "is damaged").hasLineCount(1);
-        try (var files = Files.list(directory)) {
-            assertThat(files.toList()).as("nothing is left half written").hasSize(2);
-        }
-    }
-
-    @Test
-    void whatAnotherBackupIsWritingIsLeftToThatOne() throws IOException {
-        Path part = Files.writeString(directory.resolve("store.backup.part"), "another's");
-        Ran refused = run("backup", "--to", directory.resolve("store.backup").toString());
-        assertThat(refused.code()).isEqualTo(1);
-        assertThat(refused.err()).contains("another backup is being written").hasLineCount(1);
-        assertThat(part).hasContent("another's");
-    }
-
-    @Test
-    void aBackupFromAMemberThatStallsEnds() throws Exception {
-        try (ServerSocket stalling = new ServerSocket(0)) {
-            Thread once = new Thread(() -> {
-                try (Socket asked = stalling.accept()) {
-                    asked.getOutputStream()
-                            .write("HTTP/1.1 200 OK\r\ncontent-length: 1000\r\n\r\nRRBA"
-                                    .getBytes(StandardCharsets.US_ASCII));
-                    while (asked.getInputStream().read() >= 0) {
-                        Thread.onSpinWait(); // what is asked for
-                    }
-                } catch (IOException closed) {
-                    throw new UncheckedIOException(closed);
-                }
-            });
-            once.setDaemon(true);
-            once.start();
-            String file = directory.resolve("stalled.backup").toString();
-            Ran ran = runAt("http://127.0.0.1:" + stalling.getLocalPort(), "backup", "--to", file, "--timeout", "4s");
-            assertThat(ran.code()).isEqualTo(ExitCode.NOT_APPLIED);
-            assertThat(ran.err()).contains("nothing came for 4000 ms").hasLineCount(1);
-        }
-        try (var files = Files.list(directory)) {
-            assertThat(files.toList()).as("nothing is left half written").isEmpty();
-        }
-    }
-
-    @Test
-    void aRestoreSaysWhatItNeeds() {
-        run("put", "a", "1");
-        String file = directory.resolve("store.backup").toString();
-        run("backup", "--to", file);
-        String into = directory.resolve("n1").toString();
-        assertThat(Ran.run(Map.of(), "restore", "--from", file).err()).contains("--data-dir, --id, --cluster-id");
-        assertThat(Ran.run(Map.of(), "restore", "--from", file, "--check", "--id", "n1")
-                        .code())
-                .isEqualTo(2);
-        Ran same = Ran.run(
-                Map.of(),
-                "restore",
-                "--from",
-                file,
-                "--data-dir",
-                into,
-                "--id",
-                "n1",
-                "--cluster-id",
-                "test",
-                "--initial-cluster",
-                "n1=127.0.0.1:7001");
-        assertThat(same.code()).isEqualTo(1);
-        assertThat(same.err()).contains("another --cluster-id");
-        Ran stranger = Ran.run(
-                Map.of(),
-                "restore",
-                "--from",
-                file,
-                "--data-dir",
-                into,
-                "--id",
-                "n9",
-                "--cluster-id",
-                "next",
-                "--initial-cluster",
-                "n1=127.0.0.1:7001");
-        assertThat(stranger.code()).isEqualTo(2);
-        assertThat(stranger.err()).contains("--id n9 is not in --initial-cluster");
-        assertThat(Ran.run(Map.of(), "restore", "--from", into, "--check").err())
-                .contains(into);
     }
 
     @Test
@@ -416,14 +308,14 @@ class ClientCommandsTest {
     @Test
     void anEndpointThatIsDownIsPassedOver() throws IOException {
         String down = "http://127.0.0.1:" + FreePorts.one();
-        assertThat(runAt(down + "," + endpoint, "put", "a", "1").code()).isZero();
+        assertThat(Ran.at(down + "," + endpoint, "put", "a", "1").code()).isZero();
         Ran refused = new Ran(5, "", "raft-server get: " + down + " cannot be reached\n");
-        Ran none = runAt(down, "get", "a", "--timeout", "300ms");
+        Ran none = Ran.at(down, "get", "a", "--timeout", "300ms");
         for (int again = 0; !none.equals(refused) && again < 10; again++) { // who stands still does not even get so far
-            none = runAt(down, "get", "a", "--timeout", "300ms");
+            none = Ran.at(down, "get", "a", "--timeout", "300ms");
         }
         assertThat(none).isEqualTo(refused);
-        assertThat(runAt(down, "status", "--check").code()).isEqualTo(1);
+        assertThat(Ran.at(down, "status", "--check").code()).isEqualTo(1);
     }
 
     /** A script that believed "not applied" would do it twice. */
@@ -451,7 +343,7 @@ class ClientCommandsTest {
                 }
             });
             dies.start();
-            Ran ran = runAt("http://127.0.0.1:" + once.getLocalPort(), "put", "a", "1", "--timeout", "2s");
+            Ran ran = Ran.at("http://127.0.0.1:" + once.getLocalPort(), "put", "a", "1", "--timeout", "2s");
             dies.join();
             return ran;
         }
@@ -464,7 +356,7 @@ class ClientCommandsTest {
         Ran wrong = Ran.run(Map.of("RAFT_ENDPOINTS", "ftp://x"), "get", "a");
         assertThat(wrong.code()).isEqualTo(2);
         assertThat(wrong.err()).contains("'ftp://x' is not http://HOST:PORT").hasLineCount(1);
-        assertThat(runAt("http://raft_1:8001", "get", "a").err())
+        assertThat(Ran.at("http://raft_1:8001", "get", "a").err())
                 .contains("'http://raft_1:8001' has a '_'", "give the address");
     }
 
@@ -496,13 +388,6 @@ class ClientCommandsTest {
     }
 
     private Ran run(String... arguments) {
-        return runAt(endpoint, arguments);
-    }
-
-    private static Ran runAt(String endpoints, String... arguments) {
-        List<String> all = new ArrayList<>(List.of(arguments));
-        all.add("--endpoints");
-        all.add(endpoints);
-        return Ran.run(Map.of(), all);
+        return Ran.at(endpoint, arguments);
     }
 }

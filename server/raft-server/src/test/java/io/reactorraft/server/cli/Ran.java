@@ -3,6 +3,7 @@ package io.reactorraft.server.cli;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -19,5 +20,12 @@ public record Ran(int code, String out, String err) {
         int code = CommandLineInterface.run(
                 arguments, environment, out, new PrintStream(err, true, StandardCharsets.UTF_8));
         return new Ran(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    /** Runs a command that asks these members. */
+    public static Ran at(String endpoints, String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("--endpoints", endpoints));
+        return run(Map.of(), all);
     }
 }
