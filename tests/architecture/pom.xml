@@ -62,7 +62,7 @@
       <artifactId>raft-test-harness</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the order of the build: ReleasedProgramsTest reads the classes of this module and of those that it needs. -->
+    <!-- Only for the order of the build: the tests read the classes of this module and of those that it needs. -->
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-spring-boot-starter-test</artifactId>

@@ -158,6 +158,20 @@ final class HouseRules {
             .dependOnClassesThat(insideTheStore())
             .because("the rest of the store is hidden, or public only for the shared map");
 
+    static final ArchRule ADAPTERS_KNOW_NO_CORE_LOG_OR_SERVER = noClasses()
+            .that()
+            .resideInAnyPackage("io.reactorraft.spring..", "io.reactorraft.client..", "io.reactorraft.micrometer..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.reactorraft.core",
+                    "io.reactorraft.quorum",
+                    "io.reactorraft.replicated",
+                    "io.reactorraft.wal..",
+                    "io.reactorraft.server..",
+                    "io.reactorraft.coordination.serving")
+            .because("they stand on the libraries as an application does");
+
     static final ArchRule NOTHING_BLOCKS = noClasses()
             .that()
             .resideInAnyPackage(

@@ -8,18 +8,20 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Holds the code to the rules, and each rule to a class of this module's tests that violates it. */
 class HouseRulesTest {
 
-    private static final JavaClasses CODE = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages("io.reactorraft");
+    private static final JavaClasses CODE = Modules.load(Modules.all());
 
     private static final JavaClasses VIOLATIONS = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.ONLY_INCLUDE_TESTS)
@@ -38,9 +40,11 @@ class HouseRulesTest {
                 HouseRules.COORDINATION_KNOWS_THE_API_ALONE,
                 HouseRules.STORE_KNOWS_THE_API_ALONE,
                 HouseRules.SERVER_KNOWS_THE_API_OF_THE_STORE_ALONE,
+                HouseRules.ADAPTERS_KNOW_NO_CORE_LOG_OR_SERVER,
                 HouseRules.NOTHING_BLOCKS,
                 HouseRules.NAMES_SAY_WHAT,
                 Layers.NOTHING_POINTS_UPWARDS,
+                Layers.THE_UPPER_MODULES_KEEP_THEIR_ORDER,
                 Layers.THE_API_HAS_ONE_DOOR,
                 Layers.PACKAGES_HAVE_NO_CYCLE,
                 Layers.NO_SIGNATURE_SHOWS_AN_INTERNAL_TYPE);
@@ -66,22 +70,33 @@ class HouseRulesTest {
     }
 
     @Test
-    void everyRoomWasLookedInto() {
-        Map<String, Integer> atLeast = Map.of(
-                "io.reactorraft", 20,
-                "io.reactorraft.core", 10,
-                "io.reactorraft.quorum", 3,
-                "io.reactorraft.replicated", 4,
-                "io.reactorraft.spi", 5,
-                "io.reactorraft.wal", 5,
-                "io.reactorraft.coordination", 5,
-                "io.reactorraft.coordination.store", 5,
-                "io.reactorraft.server", 5,
-                "io.reactorraft.rsocket", 5);
-        atLeast.forEach((name, count) -> assertThat(CODE.stream()
-                        .filter(each -> each.getPackageName().equals(name))
-                        .count())
-                .as("classes of %s", name)
-                .isGreaterThanOrEqualTo(count));
+    void everyPackageOfTheUpperModulesIsALayer() {
+        for (PackageOrder order : PackageOrder.ALL) {
+            assertThat(CODE.stream()
+                            .filter(type -> order.has(type) && !order.isWiring(type))
+                            .map(order::layerOf)
+                            .distinct())
+                    .as(order.top())
+                    .containsExactlyInAnyOrderElementsOf(order.packages());
+        }
+    }
+
+    @Test
+    void aModuleWithoutClassesIsNoticed(@TempDir Path unbuilt) {
+        assertThatExceptionOfType(AssertionError.class)
+                .isThrownBy(() -> Modules.load(List.of(Pages.ROOT.resolve("server/micrometer"), unbuilt)))
+                .withMessageContaining(unbuilt.toString());
+    }
+
+    @Test
+    void noFolderOutsideTheCoreAndTheTestToolsHasMoreThanFortyFiles() {
+        Map<Path, Long> files = Stream.of("reactor-raft", "rsocket-transport", "wal", "server")
+                .flatMap(folder -> Pages.files(Pages.ROOT.resolve(folder), "").stream())
+                .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
+        assertThat(files.entrySet())
+                .filteredOn(folder -> !folder.getKey().endsWith("core"))
+                .hasSizeGreaterThan(50)
+                .filteredOn(folder -> folder.getValue() > 40)
+                .isEmpty();
     }
 }

@@ -12,6 +12,8 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
@@ -19,7 +21,6 @@ import java.util.stream.Stream;
 /** The rules on layers, and on what stays internal. {@link HouseRulesTest} holds the code to them. */
 final class Layers {
     private static final String RUNTIME = "io.reactorraft.internal.";
-    private static final String SERVER = "io.reactorraft.server";
 
     /** The packages of the runtime, the lowest first. Each may use those before it. */
     static final List<String> OF_THE_RUNTIME = List.of(
@@ -66,18 +67,18 @@ final class Layers {
             .resideInAPackage(RUNTIME + ".")
             .because("the API's package holds the API alone");
 
-    /**
-     * The top packages of the API and of the server wire those below them, which use their types in turn. {@code ServedState} has a factory
-     * of the state that implements it.
-     */
-    static final ArchRule PACKAGES_HAVE_NO_CYCLE = slices().matching("io.(**)")
+    static final ArchRule THE_UPPER_MODULES_KEEP_THEIR_ORDER = noClasses()
+            .should(use(
+                    "a higher layer",
+                    (from, to) -> PackageOrder.ALL.stream().anyMatch(order -> order.pointsUpwards(from, to))))
+            .because("a file's place says what it may touch");
+
+    /** The wiring of a module counts as a package of its own. The engine's builder cannot: {@code RaftNode} makes it. */
+    static final ArchRule PACKAGES_HAVE_NO_CYCLE = slices().assignedFrom(new ByPackage())
             .should()
             .beFreeOfCycles()
             .ignoreDependency(OF_THE_TEST_KIT, DescribedPredicate.alwaysTrue())
-            .ignoreDependency(resideInAPackage("io.reactorraft"), resideInAPackage(RUNTIME + "."))
-            .ignoreDependency(resideInAPackage(SERVER), resideInAPackage(SERVER + ".."))
-            .ignoreDependency(
-                    JavaClass.Predicates.simpleName("ServedState"), resideInAPackage("io.reactorraft.coordination"));
+            .ignoreDependency(DOORS, resideInAPackage(RUNTIME + "."));
 
     static final ArchRule NO_SIGNATURE_SHOWS_AN_INTERNAL_TYPE = noClasses()
             .that()
@@ -86,6 +87,19 @@ final class Layers {
             .because("internal types may change with any release");
 
     private Layers() {}
+
+    private static final class ByPackage implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            boolean isWiring = PackageOrder.ALL.stream().anyMatch(order -> order.isWiring(type));
+            return SliceIdentifier.of(type.getPackageName() + (isWiring ? " (wiring)" : ""));
+        }
+
+        @Override
+        public String getDescription() {
+            return "packages";
+        }
+    }
 
     /** The place of a class among the layers; -1 if it is not of the runtime. */
     private static int layer(JavaClass type) {

@@ -49,22 +49,36 @@ class RuntimeSourcesTest {
                 .containsExactly("Inbox");
     }
 
-    /** By the sources, since the Spring modules are not on this class path. */
+    /** By the sources, since the compiler leaves no trace of a constant. */
     @Test
     void noProductModuleNamesAnInternalPackageOfAnother() {
-        Map<String, String> owners =
-                Map.of("", "reactor-raft", "wal.", "wal", "rsocket.", "rsocket-transport", "spring.boot.", "server");
+        Map<String, String> owners = Map.of(
+                "",
+                "reactor-raft",
+                "wal.",
+                "wal",
+                "rsocket.",
+                "rsocket-transport",
+                "spring.boot.",
+                "server/spring/autoconfigure",
+                "coordination.",
+                "server/coordination",
+                "client.",
+                "server/client");
         Pattern internal = Pattern.compile("io\\.reactorraft\\.((?:\\w+\\.)*?)internal\\.");
         Set<String> uses = new TreeSet<>();
-        Stream.of("reactor-raft", "wal", "rsocket-transport", "server").forEach(module -> {
-            for (Path file : Pages.files(Pages.ROOT.resolve(module), ".java")) {
-                if (file.toString().contains("/src/main/")) {
-                    internal.matcher(Pages.read(file))
-                            .results()
-                            .forEach(found -> uses.add(module + " uses " + owners.get(found.group(1))));
-                }
-            }
-        });
+        Modules.all().stream()
+                .map(folder -> Pages.ROOT.relativize(folder).toString())
+                .filter(module -> !module.equals("tests/testkit"))
+                .forEach(module -> {
+                    for (Path file : Pages.files(Pages.ROOT.resolve(module), ".java")) {
+                        if (file.toString().contains("/src/main/")) {
+                            internal.matcher(Pages.read(file))
+                                    .results()
+                                    .forEach(found -> uses.add(module + " uses " + owners.get(found.group(1))));
+                        }
+                    }
+                });
         assertThat(uses)
                 .containsExactlyInAnyOrderElementsOf(owners.values().stream()
                         .map(module -> module + " uses " + module)

@@ -1,0 +1,73 @@
+package io.reactorraft.architecture;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.util.List;
+
+/**
+ * The packages of one module, the lowest first. Each may use those before it.
+ *
+ * <p>Released types cannot move, so the top package has two layers: the {@link #API}, and above all others the wiring.
+ *
+ * @param packages relative to {@code top}
+ * @param wiring a pattern for the names of the classes in the top package that put the module together
+ */
+record PackageOrder(String top, List<String> packages, String wiring) {
+    /** The place of the top package, without its wiring. */
+    static final String API = "API";
+
+    static final List<PackageOrder> ALL = List.of(
+            of(
+                    "coordination",
+                    "store backend internal.rules API internal.threads internal.state internal.replica internal.session"
+                            + " internal.lock internal.map internal.job serving",
+                    "(Local|Remote)?Coordination|BackendAdmin|BlockHoundRules"),
+            of(
+                    "client",
+                    "API internal.connection internal.servers internal.calls internal.keys internal.coordination",
+                    "RaftClient|RaftClientBuilder|WiredClient|Settings"),
+            of(
+                    "spring.boot",
+                    "internal.runs internal.schedules API internal.form internal.host internal.leader internal.jobs"
+                            + " internal.placement internal.lifecycle internal.discovery internal.node internal.client"
+                            + " internal.locks internal.integration internal.shedlock internal.monitoring"
+                            + " internal.diagnostics",
+                    ".*AutoConfiguration|.*Beans|FrozenChoices.*|ActuatorProcedures|RaftLockProvider"),
+            of(
+                    "server",
+                    "text process certs trace backup api metrics access http rsocket member cli.console cli.options"
+                            + " cli.remote cli.keys cli.cluster cli.lock cli.serve cli.offline cli",
+                    "RaftServer|CommandProcedures"),
+            of(
+                    "testkit",
+                    "API internal.world internal.faults internal.cluster internal.cores",
+                    "AddressSpace|ApplicationNode|CoreCluster|FaultySnapshotStore|Simulated.*|Simulation|TestRaft|TestGroup"));
+
+    private static PackageOrder of(String top, String packages, String wiring) {
+        return new PackageOrder("io.reactorraft." + top, List.of(packages.split(" ")), wiring);
+    }
+
+    /** Generated messages are below all layers. */
+    boolean has(JavaClass type) {
+        return type.getName().startsWith(top + ".")
+                && !type.getPackageName().endsWith(".proto")
+                && !type.getSimpleName().equals("package-info");
+    }
+
+    boolean isWiring(JavaClass type) {
+        return type.getPackageName().equals(top)
+                && type.getName().replaceAll(".*\\.|\\$.*", "").matches(wiring);
+    }
+
+    boolean pointsUpwards(JavaClass from, JavaClass to) {
+        return has(from) && has(to) && place(to) > place(from);
+    }
+
+    /** The name under which {@link #packages} must have a class that is no wiring. */
+    String layerOf(JavaClass type) {
+        return type.getPackageName().equals(top) ? API : type.getPackageName().substring(top.length() + 1);
+    }
+
+    private int place(JavaClass type) {
+        return isWiring(type) ? packages.size() : packages.indexOf(layerOf(type));
+    }
+}
