@@ -17,6 +17,7 @@ public record HostNames(Source java, Source dns) {
 
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Gives the addresses of a host. */
     public interface Source {
         Mono<List<String>> lookUp(String host);
     }

@@ -31,6 +31,7 @@ public final class LockClaim {
     private long number;
     private long session;
 
+    /** How far the request has come. */
     public enum State {
         /** Nobody knows yet, or others have the name. */
         ASKED,

@@ -33,7 +33,7 @@ public final class QueueModel {
     private long highest;
     private long beforeBatch; // the grants of a batch are looked at by name, not in their order
 
-    /** @throws AssertionError if the command did something else */
+    /** Fails if the command did something else than the model. */
     public void check(Command command, Result result, CoordinationState state) {
         beforeBatch = command.hasBatch() ? highest : Long.MAX_VALUE;
         switch (command.getChangeCase()) {

@@ -13,6 +13,7 @@ public final class Logging {
 
     private Logging() {}
 
+    /** How a line of the log is written. */
     public enum Format {
         TEXT,
         JSON

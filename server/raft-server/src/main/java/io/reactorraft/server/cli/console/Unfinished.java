@@ -28,6 +28,7 @@ public final class Unfinished implements AutoCloseable {
     private volatile boolean stopping;
     private boolean finished;
 
+    /** The step that makes the result whole. */
     @FunctionalInterface
     public interface LastStep {
         void run() throws IOException;

@@ -26,6 +26,7 @@ public final class ResumedStream {
     private final Duration pause;
     private final BooleanSupplier readerHasGone;
 
+    /** Takes the events of the stream. */
     @FunctionalInterface
     public interface Reader {
         /** Takes one; answers whether it wants more. */

@@ -43,7 +43,7 @@ public final class TaskSchedules {
         return new Cron(new CronTrigger(expression.strip(), zone), zone);
     }
 
-    /** @param zone as in the annotation, resolved; empty: Spring chooses */
+    /** The zone is that of the annotation, resolved. If it is empty, the zone of the scheduler counts. */
     public static Schedule of(Task task, String zone, ZoneId ofScheduler) {
         if (!(task instanceof CronTask cron)) {
             return of((IntervalTask) task);
