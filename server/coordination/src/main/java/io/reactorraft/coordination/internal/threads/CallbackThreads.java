@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -32,6 +33,7 @@ public final class CallbackThreads implements Executor {
 
     private volatile int wanted = 1; // threads that begin without a wait, until that time
     private volatile long wantedUntilNanos;
+    private volatile long sweptSecond;
 
     private record Task(Runnable work, long cameNanos) {}
 
@@ -74,7 +76,22 @@ public final class CallbackThreads implements Executor {
             wanted = running.incrementAndGet();
             wantedUntilNanos = timer.now(TimeUnit.NANOSECONDS) + MEMORY.toNanos();
             threads.execute(this::drain);
+        } else if (isLate) {
+            dropCancelled();
         }
+    }
+
+    /** While all threads block, answers time out and make room for new requests. Reactor's tasks tell whether they were cancelled. */
+    private void dropCancelled() {
+        long second = timer.now(TimeUnit.SECONDS);
+        if (sweptSecond != second) {
+            sweptSecond = second;
+            tasks.removeIf(task -> task.work instanceof Disposable work && work.isDisposed());
+        }
+    }
+
+    int waiting() {
+        return tasks.size();
     }
 
     private void drain() {

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** A thread that the test does not run stands for one that a subscriber blocks. */
@@ -48,5 +52,18 @@ class CallbackThreadsTest {
         callbacks.execute(done::incrementAndGet);
 
         assertThat(threads).hasSize(3);
+    }
+
+    @Test
+    void answersThatTimeOutDoNotPileUpWhileAllThreadsBlock() {
+        callbacks.execute(done::incrementAndGet);
+        StepVerifier.create(Mono.just("answer")
+                        .publishOn(Schedulers.fromExecutor(callbacks))
+                        .timeout(Duration.ofSeconds(10), time)
+                        .retry(5))
+                .then(() -> time.advanceTimeBy(Duration.ofSeconds(62)))
+                .verifyError(TimeoutException.class);
+
+        assertThat(callbacks.waiting()).isOne();
     }
 }
