@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
 
 /** What the documentation shows is compiled and run from its own text. */
 class DocumentedProgramsTest {
-    private static final Path STATE_MACHINE = Path.of("../../server/docs/embedding/getting-started.md");
+    private static final Path STATE_MACHINE = Path.of("../../server/docs/embedding/state-machines.md");
     private static final Path PARTS = Path.of("../../server/docs/embedding/parts.md");
     private static final Path THIS_PAGE = Path.of("../../server/docs/embedding/testing.md");
 

@@ -99,8 +99,8 @@ class DocumentedControllerTest {
 
     @Test
     void theControllerAnswersAsItsPageSays() throws Exception {
-        write("Counter", programNamed("Counter", "getting-started.md"));
-        write("CounterController", programNamed("CounterController", "getting-started.md"));
+        write("Counter", programNamed("Counter", "state-machines.md"));
+        write("CounterController", programNamed("CounterController", "state-machines.md"));
         compile("Counter", "CounterController");
         try (URLClassLoader shown = new URLClassLoader(
                         new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
