@@ -12,6 +12,7 @@ import io.reactorraft.coordination.internal.state.LockTable;
 import io.reactorraft.coordination.proto.Kind;
 import java.io.IOException;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +51,7 @@ class PageTest {
         page.add("Blocking", page.block("blocking()"), "return sellReactively(order);");
         page.add("Leading", "", page.block("whileLeader") + "return feeding;");
         page.add("Limits", "", page.block("SharedMap") + "return List.of(revision, raised, removed, watching);");
-        page.addProgram("Program", page.block("class Shop"));
+        page.addProgram("Program", Files.readString(Path.of("../examples/paused-process/Shop.java")));
         forms = page.compile();
     }
 
