@@ -1,5 +1,5 @@
 # Alert rules for Prometheus, for applications whose group remembers jobs. Give each application a job or a namespace of its own.
-# server/docs/embedding/job-monitoring.md explains the meters.
+# server/docs/operating/metrics.md explains the meters, and troubleshooting.md beside it each alert.
 groups:
   - name: reactor-raft-jobs
     rules:

@@ -26,7 +26,11 @@ final class MonitoringFiles {
     record Alert(String name, String expression, Map<String, String> labels, Map<String, String> annotations) {}
 
     static List<Alert> alerts() {
-        Map<String, List<Map<String, List<Map<String, Object>>>>> file = new Yaml().load(read(ALERTS));
+        return alerts(ALERTS);
+    }
+
+    static List<Alert> alerts(Path rules) {
+        Map<String, List<Map<String, List<Map<String, Object>>>>> file = new Yaml().load(read(rules));
         return requireNonNull(file.get("groups")).stream()
                 .flatMap(group -> requireNonNull(group.get("rules")).stream())
                 .filter(rule -> rule.containsKey("alert"))

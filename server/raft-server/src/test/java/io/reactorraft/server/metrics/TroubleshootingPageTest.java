@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class TroubleshootingPageTest {
 
     private static final Path PAGE = Path.of("../docs/operating/troubleshooting.md");
+    private static final Path JOB_ALERTS = Path.of("../spring/monitoring/job-alerts.yaml");
     private static final Path ADVICE = Path.of("src/main/resources/io/reactorraft/server/page/health.js");
 
     /** A server has fixed members, and never raises these. */
@@ -30,9 +31,21 @@ class TroubleshootingPageTest {
                 .toList();
     }
 
+    private static String name(Alarm.Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Test
+    void everyAlarmOfDiscoveryHasASection() {
+        OF_DISCOVERY.forEach(kind -> assertThat(headings()).contains(name(kind)));
+    }
+
     @Test
     void everyAlertHasASection() {
-        for (MonitoringFiles.Alert alert : MonitoringFiles.alerts()) {
+        List<MonitoringFiles.Alert> alerts = new ArrayList<>(MonitoringFiles.alerts(JOB_ALERTS));
+        assertThat(alerts).isNotEmpty();
+        alerts.addAll(MonitoringFiles.alerts());
+        for (MonitoringFiles.Alert alert : alerts) {
             assertThat(headings())
                     .as(alert.name())
                     .anyMatch(heading -> heading.matches(".*\\b" + alert.name() + "\\b.*"));
@@ -44,7 +57,7 @@ class TroubleshootingPageTest {
         List<String> kinds = new ArrayList<>(List.of("divergence", "sessions-nearly-full", "locks-nearly-full"));
         Stream.of(Alarm.Kind.values())
                 .filter(kind -> !OF_DISCOVERY.contains(kind))
-                .map(kind -> kind.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                .map(TroubleshootingPageTest::name)
                 .forEach(kinds::add);
         for (String kind : kinds) {
             assertThat(headings()).as(kind).anyMatch(heading -> heading.contains(kind));
