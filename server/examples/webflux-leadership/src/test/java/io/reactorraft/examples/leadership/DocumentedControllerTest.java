@@ -89,6 +89,26 @@ class DocumentedControllerTest {
 
             """;
 
+    /** A controller for the documented counter. The exception handler of the page about Spring Boot completes it. */
+    private static final String COUNTER_ROUTES = """
+            import io.reactorraft.*;
+            import org.springframework.http.ResponseEntity;
+            import org.springframework.web.bind.annotation.*;
+            import reactor.core.publisher.Mono;
+
+            @RestController
+            record CounterController(RaftNode<Long, Long> node, Counter counter) {
+                @PostMapping("/counter/{n}")
+                Mono<Long> add(@PathVariable("n") long n) {
+                    return node.propose(n).mapNotNull(Applied::result);
+                }
+
+                @GetMapping("/counter")
+                Mono<Long> get() {
+                    return node.read(counter::value);
+                }
+            """;
+
     private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
@@ -100,7 +120,8 @@ class DocumentedControllerTest {
     @Test
     void theControllerAnswersAsItsPageSays() throws Exception {
         write("Counter", programNamed("Counter", "state-machines.md"));
-        write("CounterController", programNamed("CounterController", "state-machines.md"));
+        String orders = programNamed("Orders", "spring-boot.md");
+        write("CounterController", COUNTER_ROUTES + orders.substring(orders.indexOf("@ExceptionHandler")));
         compile("Counter", "CounterController");
         try (URLClassLoader shown = new URLClassLoader(
                         new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
-/** The pages have each property of the metadata once, with the same defaults and descriptions. */
+/** One page has each property of the metadata once, with the same defaults and descriptions. */
 class DocumentedPropertiesTest {
     private static final Path PAGES = Path.of("../../docs/embedding");
     private static final String METADATA = "META-INF/spring-configuration-metadata.json";
@@ -46,5 +46,6 @@ class DocumentedPropertiesTest {
         }
         assertThat(known).hasSizeGreaterThan(30);
         assertThat(shown).containsExactlyInAnyOrderElementsOf(known);
+        assertThat(Files.readAllLines(PAGES.resolve("properties.md"))).containsAll(known);
     }
 }
