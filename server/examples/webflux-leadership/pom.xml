@@ -9,18 +9,23 @@
   </parent>
   <artifactId>webflux-leadership</artifactId>
   <name>Reactor Raft: example, leadership in a WebFlux application</name>
-  <description>A WebFlux application with a replicated counter and a job that only the leader runs</description>
+  <description>A WebFlux application with a job that only the leader runs, a lock and a replicated counter</description>
 
   <dependencies>
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-spring-boot-starter</artifactId>
     </dependency>
+    <!-- For the profile "client". Your application needs only one of the two starters. -->
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-spring-boot-starter-client</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webflux</artifactId>
     </dependency>
-    <!-- For the probes of Kubernetes. -->
+    <!-- For /actuator/raftjobs, and for the probes of Kubernetes. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>

@@ -6,14 +6,16 @@ management:
       probes.enabled: true
       show-details: always
     raft.access: read-only
-  endpoints.web.exposure.include: health,raft
+  endpoints.web.exposure.include: health,raft,raftjobs
 ---
 # Three fixed members on one machine, each started with its id.
-spring.config.activate.on-profile: "!discovery"
+spring.config.activate.on-profile: "!discovery & !client"
 reactor-raft:
   cluster-id: webflux-leadership
   members: n1=localhost:7001,n2=localhost:7002,n3=localhost:7003
   data-dir: data/${reactor-raft.id}
+  # Fixed members have locks and remember their jobs only with this line.
+  jobs.memory: true
   tags:
     http: http://localhost:${server.port}
 server:
@@ -27,3 +29,9 @@ reactor-raft:
     name: leadership-raft
     # The counter lasts as long as one instance does.
     state-may-be-lost: true
+---
+# Any number of instances without a node, as clients of the servers that "raft-server demo" starts.
+spring.config.activate.on-profile: client
+reactor-raft:
+  servers: 127.0.0.1:9001,127.0.0.1:9002,127.0.0.1:9003
+  namespace: webflux-leadership

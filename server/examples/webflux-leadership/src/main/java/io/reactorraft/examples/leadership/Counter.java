@@ -5,11 +5,13 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import java.nio.ByteBuffer;
+import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The state that all instances share: a number that only grows. Its methods run on one thread, so it needs no locks. */
+@Profile("!client")
 @Component
 final class Counter implements StateMachine<Long, Long> {
     private long value;

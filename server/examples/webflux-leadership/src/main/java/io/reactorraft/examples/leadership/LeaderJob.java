@@ -7,12 +7,14 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** A job that only the leader runs. It begins and ends with leadership. */
+/** Work without an end that only the leader does. It begins and ends with leadership. */
+@Profile("!client")
 @Component
 class LeaderJob {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderJob.class);

@@ -2,8 +2,10 @@ package io.reactorraft.examples.leadership;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.scheduling.annotation.EnableScheduling;
 
-/** Start it three times, with {@code --reactor-raft.id=n1}, {@code n2} and {@code n3}. */
+/** The script {@code run-three} starts this application three times, with {@code --reactor-raft.id=n1}, {@code n2} and {@code n3}. */
+@EnableScheduling
 @SpringBootApplication(proxyBeanMethods = false)
 public class LeadershipApplication {
 

@@ -1,4 +1,4 @@
-/** A WebFlux application whose instances agree on a leader and on a number. */
+/** A WebFlux application whose instances share a leader, a scheduled job, a lock and a counter. */
 @NullMarked
 package io.reactorraft.examples.leadership;
 

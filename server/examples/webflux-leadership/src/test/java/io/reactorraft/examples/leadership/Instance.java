@@ -17,7 +17,7 @@ import reactor.core.publisher.Sinks;
 
 /** One process of the executable jar, its stream of leadership, and a client. */
 final class Instance implements AutoCloseable {
-    private static final Path JAR = Path.of(System.getProperty("example.jar", "target/webflux-leadership.jar"))
+    static final Path JAR = Path.of(System.getProperty("example.jar", "target/webflux-leadership.jar"))
             .toAbsolutePath();
     private static final Duration ANSWER = Duration.ofSeconds(60);
 

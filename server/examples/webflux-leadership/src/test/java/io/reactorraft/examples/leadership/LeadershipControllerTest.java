@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -20,7 +21,12 @@ import reactor.test.StepVerifier;
 
 /** The application in one process, with leadership and failures as the test wants them. No thread that must not block does. */
 @ExtendWith(NothingBlocks.class)
-@SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
+// Without the scheduled job and the lock, whose writes would take the failures that a test orders.
+@SpringBootTest(
+        webEnvironment = WebEnvironment.RANDOM_PORT,
+        properties = "reactor-raft.jobs.memory=false",
+        classes = {LeadershipController.class, MemberController.class, Failures.class, Counter.class, LeaderJob.class})
+@EnableAutoConfiguration
 @AutoConfigureTestRaft
 class LeadershipControllerTest {
     private static final Duration SOON = Duration.ofMinutes(1);

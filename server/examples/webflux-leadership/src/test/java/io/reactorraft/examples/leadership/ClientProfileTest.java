@@ -1,0 +1,42 @@
+package io.reactorraft.examples.leadership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.RaftNode;
+import io.reactorraft.testkit.FreePorts;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.springframework.boot.SpringApplication;
+import org.springframework.util.ClassUtils;
+import reactor.test.StepVerifier;
+
+/** A client starts without its servers, too. That is enough to see that no bean of the profile needs a node. */
+@EnabledIf("hasClient")
+class ClientProfileTest {
+
+    /** The build on an older Spring Boot has only the starter for members. */
+    static boolean hasClient() {
+        return ClassUtils.isPresent("io.reactorraft.client.RaftClient", null);
+    }
+
+    @Test
+    void hasTheJobTheLockAndTheStreamButNoNode() throws IOException {
+        try (var application = SpringApplication.run(
+                LeadershipApplication.class,
+                "--spring.profiles.active=client",
+                "--spring.main.web-application-type=none",
+                "--reactor-raft.servers=127.0.0.1:" + FreePorts.find(1).get(0))) {
+            assertThat(application.getBeanNamesForType(RaftNode.class)).isEmpty();
+            assertThat(application.getBeanDefinitionNames()).contains("reports", "exportController");
+            application
+                    .getBean(LeadershipController.class)
+                    .changes()
+                    .as(StepVerifier::create)
+                    .assertNext(now -> assertThat(now.leaderId()).isNull())
+                    .thenCancel()
+                    .verify(Duration.ofMinutes(1));
+        }
+    }
+}
