@@ -13,7 +13,7 @@ public interface RaftLeadership {
     /** The leadership at this moment. Never blocks. */
     Leadership current();
 
-    /** The current leadership, then each change. Completes when the node ends. */
+    /** The current leadership, then each change. Completes when the application begins to stop, or the node ends. */
     Flux<Leadership> changes();
 
     /** Whether this instance leads at this moment. */

@@ -35,7 +35,9 @@ class ClientProfileTest {
                     .changes()
                     .as(StepVerifier::create)
                     .assertNext(now -> assertThat(now.leaderId()).isNull())
-                    .thenCancel()
+                    // The stream ends before the beans are destroyed, or the web server would wait for it.
+                    .then(application::stop)
+                    .expectComplete()
                     .verify(Duration.ofMinutes(1));
         }
     }

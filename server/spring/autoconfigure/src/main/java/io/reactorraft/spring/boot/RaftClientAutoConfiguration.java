@@ -19,6 +19,7 @@ import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.KeepAlive;
 import io.reactorraft.spring.boot.internal.form.OnForm;
 import io.reactorraft.spring.boot.internal.form.OnRaftEnabled;
+import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.EarlyStart;
@@ -124,11 +125,15 @@ public class RaftClientAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(RaftLeadership.class)
         ApplicationLeadership raftLeadership(
-                ObjectProvider<Coordination> coordination, RaftClient client, RaftProperties properties) {
+                ObjectProvider<Coordination> coordination,
+                RaftClient client,
+                RaftProperties properties,
+                LeadershipStreams streams) {
             return new ApplicationLeadership(
                     () -> coordination.getObject().leadership(ApplicationLeadership.NAME),
                     properties.groupId(),
-                    client.id());
+                    client.id(),
+                    streams);
         }
 
         @Bean

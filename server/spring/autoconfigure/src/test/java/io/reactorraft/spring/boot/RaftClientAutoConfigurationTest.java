@@ -14,6 +14,7 @@ import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
 import io.reactorraft.spring.boot.internal.client.ClientProperties;
+import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.TestRaft;
 import java.time.Duration;
@@ -97,8 +98,10 @@ class RaftClientAutoConfigurationTest {
             Election ofFirst = Coordination.of(node).leadership(ApplicationLeadership.NAME);
             Election ofSecond = Coordination.of(node).leadership(ApplicationLeadership.NAME);
             node.start().block(Soon.LIMIT);
-            try (ApplicationLeadership first = new ApplicationLeadership(() -> ofFirst, "default", node.id());
-                    ApplicationLeadership second = new ApplicationLeadership(() -> ofSecond, "default", node.id())) {
+            try (ApplicationLeadership first =
+                            new ApplicationLeadership(() -> ofFirst, "default", node.id(), new LeadershipStreams());
+                    ApplicationLeadership second =
+                            new ApplicationLeadership(() -> ofSecond, "default", node.id(), new LeadershipStreams())) {
                 first.stand();
                 first.decided().block(Soon.LIMIT);
                 second.stand();
@@ -152,8 +155,8 @@ class RaftClientAutoConfigurationTest {
             RaftNode<?, ?> node = raft.node();
             Coordination coordination = Coordination.of(node);
             node.start().block(Soon.LIMIT);
-            try (ApplicationLeadership leadership =
-                    new ApplicationLeadership(() -> coordination.leadership("orders"), "orders", node.id())) {
+            try (ApplicationLeadership leadership = new ApplicationLeadership(
+                    () -> coordination.leadership("orders"), "orders", node.id(), new LeadershipStreams())) {
                 leadership.stand();
 
                 StepVerifier.create(leadership
@@ -177,7 +180,8 @@ class RaftClientAutoConfigurationTest {
             Election election = Coordination.of(node).leadership("orders");
             node.start().block(Soon.LIMIT);
             Disposable otherWork = election.whileLeader(grant -> Mono.never()).subscribe();
-            try (ApplicationLeadership leadership = new ApplicationLeadership(() -> election, "orders", node.id())) {
+            try (ApplicationLeadership leadership =
+                    new ApplicationLeadership(() -> election, "orders", node.id(), new LeadershipStreams())) {
                 leadership.stand();
 
                 StepVerifier.create(

@@ -7,6 +7,7 @@ import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.Leader;
 import io.reactorraft.coordination.backend.Candidate;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import java.time.Duration;
 import java.util.Optional;
@@ -48,6 +49,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     private final Supplier<Election> election;
     private final String group;
     private final String instance;
+    private final LeadershipStreams streams;
     private final Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-leadership"));
     private final Sinks.Many<Leadership> changes = Sinks.many().replay().latest();
     private final Candidate candidate = new Candidate(NAME, Flux.defer(this::campaign), Schedulers.parallel());
@@ -68,7 +70,9 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     }
 
     /** Asks for the election at {@link #stand}, since a context that is only built must not connect. */
-    public ApplicationLeadership(Supplier<Election> election, String group, String instance) {
+    public ApplicationLeadership(
+            Supplier<Election> election, String group, String instance, LeadershipStreams streams) {
+        this.streams = streams;
         this.election = SingletonSupplier.of(election);
         this.group = group;
         this.instance = instance;
@@ -86,7 +90,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
 
     @Override
     public Flux<Leadership> changes() {
-        return changes.asFlux().distinctUntilChanged().onBackpressureLatest();
+        return streams.untilTheEnd(changes.asFlux().distinctUntilChanged().onBackpressureLatest());
     }
 
     /** Follows the leader, and wants to lead until {@link #withdraw}. */
