@@ -7,7 +7,9 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.lang.ArchRule;
+import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The rules, one constant each. {@link HouseRulesTest} holds the code to them, and them to a violation each. */
 final class HouseRules {
@@ -158,19 +160,41 @@ final class HouseRules {
             .dependOnClassesThat(insideTheStore())
             .because("the rest of the store is hidden, or public only for the shared map");
 
-    static final ArchRule ADAPTERS_KNOW_NO_CORE_LOG_OR_SERVER = noClasses()
+    static final ArchRule METERS_KNOW_THE_API_AND_THE_SPI = usesOnly("micrometer", "spi");
+
+    static final ArchRule CLIENT_KNOWS_NO_NODE_OR_SERVER = usesOnly(
+            "client",
+            "spi",
+            "rsocket",
+            "coordination",
+            "coordination.backend",
+            "coordination.store",
+            "coordination.proto");
+
+    static final ArchRule SPRING_KNOWS_THE_LIBRARIES_FROM_OUTSIDE = usesOnly(
+            "spring",
+            "spi",
+            "proto",
+            "rsocket",
+            "micrometer",
+            "coordination",
+            "coordination.backend",
+            "client",
+            "testkit");
+
+    static final ArchRule COORDINATION_STATE_HAS_NO_CLOCK = noClasses()
             .that()
-            .resideInAnyPackage("io.reactorraft.spring..", "io.reactorraft.client..", "io.reactorraft.micrometer..")
+            .resideInAPackage("io.reactorraft.coordination.internal.state")
             .should()
+            .callMethod(System.class, "nanoTime")
+            .orShould()
+            .callMethod(System.class, "currentTimeMillis")
+            .orShould()
+            .callMethod(Instant.class, "now")
+            .orShould()
             .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.reactorraft.core",
-                    "io.reactorraft.quorum",
-                    "io.reactorraft.replicated",
-                    "io.reactorraft.wal..",
-                    "io.reactorraft.server..",
-                    "io.reactorraft.coordination.serving")
-            .because("they stand on the libraries as an application does");
+            .haveNameMatching("java\\.time\\.(Clock|InstantSource)|java\\..*Random.*|reactor\\.core\\.scheduler\\..*")
+            .because("every replica must make the same of the same entries");
 
     static final ArchRule NOTHING_BLOCKS = noClasses()
             .that()
@@ -186,6 +210,19 @@ final class HouseRules {
             .because("such a name says nothing of what a class is for");
 
     private HouseRules() {}
+
+    /** Of our packages, the module uses only its own, the API and these. */
+    private static ArchRule usesOnly(String module, String... others) {
+        String own = "io.reactorraft." + module + "..";
+        String[] allowed = Stream.of(others).map("io.reactorraft."::concat).toArray(String[]::new);
+        return noClasses()
+                .that()
+                .resideInAPackage(own)
+                .should()
+                .dependOnClassesThat(residesInOurs(with(allowed, "io.reactorraft"))
+                        .and(JavaClass.Predicates.resideOutsideOfPackage(own)))
+                .because("the table of modules says so");
+    }
 
     private static DescribedPredicate<JavaMethodCall> blocking() {
         return new DescribedPredicate<>("it waits") {

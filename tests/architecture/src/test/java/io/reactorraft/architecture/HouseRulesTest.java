@@ -40,7 +40,10 @@ class HouseRulesTest {
                 HouseRules.COORDINATION_KNOWS_THE_API_ALONE,
                 HouseRules.STORE_KNOWS_THE_API_ALONE,
                 HouseRules.SERVER_KNOWS_THE_API_OF_THE_STORE_ALONE,
-                HouseRules.ADAPTERS_KNOW_NO_CORE_LOG_OR_SERVER,
+                HouseRules.METERS_KNOW_THE_API_AND_THE_SPI,
+                HouseRules.CLIENT_KNOWS_NO_NODE_OR_SERVER,
+                HouseRules.SPRING_KNOWS_THE_LIBRARIES_FROM_OUTSIDE,
+                HouseRules.COORDINATION_STATE_HAS_NO_CLOCK,
                 HouseRules.NOTHING_BLOCKS,
                 HouseRules.NAMES_SAY_WHAT,
                 Layers.NOTHING_POINTS_UPWARDS,
@@ -59,7 +62,9 @@ class HouseRulesTest {
     @ParameterizedTest
     @MethodSource("rules")
     void theRuleIsSeenToFail(ArchRule rule) {
-        assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> rule.check(VIOLATIONS));
+        assertThatExceptionOfType(AssertionError.class)
+                .isThrownBy(() -> rule.check(VIOLATIONS))
+                .withMessageContaining("was violated");
     }
 
     @Test

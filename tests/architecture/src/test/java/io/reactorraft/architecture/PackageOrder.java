@@ -18,7 +18,7 @@ record PackageOrder(String top, List<String> packages, String wiring) {
     static final List<PackageOrder> ALL = List.of(
             of(
                     "coordination",
-                    "store backend internal.rules API internal.threads internal.state internal.replica internal.session"
+                    "store backend internal.rules API internal.state internal.threads internal.replica internal.session"
                             + " internal.lock internal.map internal.job serving",
                     "(Local|Remote)?Coordination|BackendAdmin|BlockHoundRules"),
             of(

@@ -39,7 +39,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     private static final Codec<Result> RESULTS = codec(Result.parser());
 
     private final Contents contents = new Contents();
-    private final IdempotencyTable retries = new IdempotencyTable();
+    private final IdempotencyTable idempotency = new IdempotencyTable();
     private final Writers writers = new Writers();
     private final Hashes hashes = new Hashes();
     private final LongSupplier hashOfParts;
@@ -102,7 +102,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     /** How many results are remembered for retries. Any thread; a moment old. */
     public int remembered() {
-        return retries.size();
+        return idempotency.size();
     }
 
     /** How many results can be remembered; beyond it new idempotency keys are refused. Any thread. */
@@ -132,7 +132,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     private long hashWithoutWriters() {
         return contents.history().hash()
-                + retries.hash()
+                + idempotency.hash()
                 + hashes.hash()
                 + Snapshots.hash(contents.revision(), contents.history().compacted(), settings);
     }
@@ -150,7 +150,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     @Override
     public Result apply(Committed<Command> entry) {
         long now = entry.time().toEpochMilli();
-        retries.forget(now, settings.getIdempotencyWindowMillis());
+        idempotency.forget(now, settings.getIdempotencyWindowMillis());
         Command command = entry.command();
         return switch (command.getChangeCase()) {
             case PUT, DELETE -> command.getIdempotencyKey().isEmpty() ? change(entry, command) : once(entry, now);
@@ -182,19 +182,19 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     /** No result is remembered for longer than the window from now on, and keys that are made from now on are taken. */
     @Override
     public void timeSetBack(Instant time) {
-        retries.setBack(time.toEpochMilli(), settings.getIdempotencyWindowMillis());
+        idempotency.setBack(time.toEpochMilli(), settings.getIdempotencyWindowMillis());
     }
 
     /** A change that may be a retry: known ones are answered before their conditions are looked at. */
     private Result once(Committed<Command> entry, long now) {
-        Result answer = retries.answer(
+        Result answer = idempotency.answer(
                 entry.command(), now, settings.getIdempotencyWindowMillis(), StoreSettings.maxRemembered(settings));
         if (answer != null) {
             return answer;
         }
         Result result = change(entry, entry.command());
         if (result.getOutcome() != Outcome.OVER_QUOTA) { // nothing came of it, and it is worth another try
-            retries.remember(entry.command(), result, now);
+            idempotency.remember(entry.command(), result, now);
         }
         return result;
     }
@@ -291,14 +291,14 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
                 .setCompacted(history.compacted())
                 .setEntries(history.oldest().size())
                 .setChanges(history.size())
-                .setRemembered(retries.size())
-                .setForgottenUntilMillis(retries.forgottenUntilMillis())
+                .setRemembered(idempotency.size())
+                .setForgottenUntilMillis(idempotency.forgottenUntilMillis())
                 .setSettings(settings)
                 .setHashReports(hashes.reports())
                 .setWriters(stored.size())
                 .setHash(hash)
                 .build();
-        return Snapshots.write(history.oldest(), history.capture(), retries.remembered(), stored, header);
+        return Snapshots.write(history.oldest(), history.capture(), idempotency.remembered(), stored, header);
     }
 
     @Override
@@ -312,9 +312,9 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         return Mono.defer(() -> {
             history().loadBegins();
             contents.reset(0, SortedTree.empty(), 0);
-            retries.reset(-1);
+            idempotency.reset(-1);
             writers.clear();
-            Snapshots.Loader loader = new Snapshots.Loader(contents, retries, writers);
+            Snapshots.Loader loader = new Snapshots.Loader(contents, idempotency, writers);
             return snapshot.doOnNext(loader::add).then(Mono.fromRunnable(() -> {
                 settings = loader.whole().getSettings();
                 hashes.restore(loader.whole().getHashReports());

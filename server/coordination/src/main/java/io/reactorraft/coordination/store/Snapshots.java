@@ -122,7 +122,7 @@ final class Snapshots {
      */
     static final class Loader {
         private final Contents contents;
-        private final IdempotencyTable retries;
+        private final IdempotencyTable idempotency;
         private final Writers writers;
         private @Nullable SnapshotHeader header;
         private SortedTree oldest = SortedTree.empty();
@@ -131,9 +131,9 @@ final class Snapshots {
         private byte[] lastKey = new byte[0];
 
         /** Loads into these, which are empty. */
-        Loader(Contents contents, IdempotencyTable retries, Writers writers) {
+        Loader(Contents contents, IdempotencyTable idempotency, Writers writers) {
             this.contents = contents;
-            this.retries = retries;
+            this.idempotency = idempotency;
             this.writers = writers;
         }
 
@@ -141,7 +141,7 @@ final class Snapshots {
             SnapshotPart part = parse(buffer);
             if (part.hasHeader() && header == null) {
                 header = known(part.getHeader());
-                retries.reset(header.getForgottenUntilMillis());
+                idempotency.reset(header.getForgottenUntilMillis());
             } else if (part.hasPage() && header != null) {
                 SnapshotPage page = part.getPage();
                 page.getEntriesList().forEach(this::add);
@@ -176,10 +176,10 @@ final class Snapshots {
         }
 
         private void add(Remembered remembered) {
-            if (retries.knows(remembered.getKey())) {
-                throw damaged("an idempotency key for the second time after " + retries.size());
+            if (idempotency.knows(remembered.getKey())) {
+                throw damaged("an idempotency key for the second time after " + idempotency.size());
             }
-            retries.add(remembered);
+            idempotency.add(remembered);
         }
 
         /** The entries are all there; changes follow. */
@@ -196,7 +196,7 @@ final class Snapshots {
             begin();
             require("entries", oldest.size(), announced.getEntries());
             require("changes", contents.history().size(), announced.getChanges());
-            require("idempotency keys", retries.size(), announced.getRemembered());
+            require("idempotency keys", idempotency.size(), announced.getRemembered());
             require("writers", writers.size(), announced.getWriters());
             require("revisions", contents.revision(), announced.getRevision());
             return announced;

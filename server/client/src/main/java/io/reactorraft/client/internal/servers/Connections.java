@@ -45,7 +45,7 @@ public final class Connections {
 
     private final Scheduler loop;
     private final Duration silence;
-    private final ServerSelector search;
+    private final ServerSelector selector;
     private final KnownServers servers;
     private final OwnCluster cluster = new OwnCluster();
     private final QuietLog warnings = new QuietLog(LOG, System::nanoTime);
@@ -70,7 +70,7 @@ public final class Connections {
         this.loop = network.loop();
         this.silence = silence;
         this.servers = new KnownServers(addresses);
-        this.search = new ServerSelector(network, new Finds());
+        this.selector = new ServerSelector(network, new Finds());
     }
 
     /**
@@ -98,7 +98,7 @@ public final class Connections {
     private void start() {
         if (!started && !isClosed) {
             started = true;
-            search.anyOf(() -> servers.inOrder(null));
+            selector.anyOf(() -> servers.inOrder(null));
         }
     }
 
@@ -136,7 +136,7 @@ public final class Connections {
     public Mono<Void> close() {
         return Mono.<Void>fromRunnable(() -> {
                     isClosed = true;
-                    search.stop();
+                    selector.stop();
                     closed.tryEmitEmpty(); // first, so that streams complete and do not fail
                     leaderships.tryEmitComplete();
                     release();
@@ -210,7 +210,7 @@ public final class Connections {
     private void adopt(ServerSelector.Found found) {
         Connection connection = found.connection();
         LOG.info("Connected to the server {} at {}", found.first().serverId(), connection.address());
-        search.stop();
+        selector.stop();
         release();
         current = connection;
         if (connects++ == 0) {
@@ -247,7 +247,7 @@ public final class Connections {
             release();
             servers.failed(connection.address(), why);
             show();
-            search.anyOf(() -> servers.inOrder(connection.address()));
+            selector.anyOf(() -> servers.inOrder(connection.address()));
         }
     }
 
@@ -296,7 +296,7 @@ public final class Connections {
         if (failure != null && failure.blamesServer()) {
             List<ServerAddress> addresses = new ArrayList<>(servers.inOrder(connection.address()));
             addresses.addAll(Collections.nCopies(REDIALS, connection.address()));
-            search.betterThan(connection, addresses, this::read);
+            selector.betterThan(connection, addresses, this::read);
         }
     }
 
@@ -307,7 +307,7 @@ public final class Connections {
             long term = view.leadership().term();
             if (term != movedInTerm) {
                 movedInTerm = term;
-                search.betterThan(connection, List.of(leader), this::read);
+                selector.betterThan(connection, List.of(leader), this::read);
             }
         }
     }

@@ -29,7 +29,7 @@ public final class Jobs {
     private final LockOwner owner;
     private final Workers workers;
     private final JobThread thread;
-    private final JobBalancer leaderships;
+    private final JobBalancer balancer;
     private final JobCommands commands;
     private final JobChanges changes;
     private final Mono<Void> ended;
@@ -40,7 +40,7 @@ public final class Jobs {
         this.owner = owner;
         this.workers = workers;
         this.thread = new JobThread(workers);
-        this.leaderships = new JobBalancer(backend, leaderships, workers, thread);
+        this.balancer = new JobBalancer(backend, leaderships, workers, thread);
         this.commands = new JobCommands(backend, workers);
         this.changes = new JobChanges(backend, thread);
         this.ended = Mono.defer(backend::ended).cache();
@@ -112,11 +112,11 @@ public final class Jobs {
             }
             if (runner.isReady() && !stands) {
                 stands = true;
-                leaderships.add(job.leadership(), runner);
+                balancer.add(job.leadership(), runner);
             } else if (!runner.isReady() && stands && runner.isBetweenRuns()) {
                 stands = false;
                 runner.own(false);
-                leaderships.remove(job.leadership(), runner);
+                balancer.remove(job.leadership(), runner);
             }
         }
 
@@ -140,7 +140,7 @@ public final class Jobs {
                 isStarted = false;
                 signals.dispose();
                 runner.dispose();
-                leaderships.remove(job.leadership(), runner);
+                balancer.remove(job.leadership(), runner);
                 ids.remove(job.id());
             }
         }
@@ -148,7 +148,7 @@ public final class Jobs {
         @Override
         public void betweenRuns() {
             updateStanding();
-            leaderships.spread();
+            balancer.spread();
         }
 
         @Override

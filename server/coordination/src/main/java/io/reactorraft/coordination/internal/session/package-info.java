@@ -2,7 +2,7 @@
  * This process as an owner of locks and leaderships, on the owner's thread. {@code SessionKeeper} keeps the session,
  * {@code LockOwner} sends each {@code LockClaim}, and {@code LockedWork} runs under one.
  *
- * <p>This package and those above it reach the state through a {@code Backend}, so they serve a member and a client alike.
+ * <p>Sessions, locks, maps and jobs reach the state through a {@code Backend}, so they serve a member and a client alike.
  */
 @NullMarked
 package io.reactorraft.coordination.internal.session;

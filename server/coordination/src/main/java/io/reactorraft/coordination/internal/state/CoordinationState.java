@@ -50,7 +50,7 @@ public final class CoordinationState implements StateMachine<Command, Result> {
     private static final Codec<Command> COMMANDS = MessageCodecs.of(Command.parser());
     private static final Codec<Result> RESULTS = MessageCodecs.of(Result.parser());
 
-    private final FenceCounter numbers = new FenceCounter();
+    private final FenceCounter fences = new FenceCounter();
     private final TreeMap<Long, OwnerSession> sessions = new TreeMap<>();
     private final Host host = new Host();
     private final LockTable locks = new LockTable(false, host);
@@ -88,7 +88,7 @@ public final class CoordinationState implements StateMachine<Command, Result> {
 
         @Override
         public long nextNumber() {
-            return numbers.next(now, rules);
+            return fences.next(now, rules);
         }
 
         @Override
@@ -130,7 +130,7 @@ public final class CoordinationState implements StateMachine<Command, Result> {
     }
 
     public FenceCounter numbers() {
-        return numbers;
+        return fences;
     }
 
     /** By their ids, in order. */
@@ -374,7 +374,7 @@ public final class CoordinationState implements StateMachine<Command, Result> {
             host.nextNumber();
         }
         listeners.forEach(each -> each.entryChanged(put.getKey()));
-        return done(numbers.latest());
+        return done(fences.latest());
     }
 
     private void requireRoomInMap(byte[] key, ByteString value) {
@@ -394,10 +394,10 @@ public final class CoordinationState implements StateMachine<Command, Result> {
      */
     @Override
     public void begunAnew(int version) {
-        if (Rules.of(version) != Rules.FIRST && numbers.latest() != 0) {
+        if (Rules.of(version) != Rules.FIRST && fences.latest() != 0) {
             jobs.beginAnew();
         }
-        numbers.leap();
+        fences.leap();
         locks.clear();
         leaderships.clear();
         List<Long> ended = List.copyOf(sessions.keySet());
@@ -429,7 +429,7 @@ public final class CoordinationState implements StateMachine<Command, Result> {
 
     /** Everything as in a new group. */
     void clear() {
-        numbers.restore(0, true);
+        fences.restore(0, true);
         sessions.clear();
         locks.clear();
         leaderships.clear();

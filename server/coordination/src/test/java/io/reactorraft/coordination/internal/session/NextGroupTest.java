@@ -138,7 +138,7 @@ class NextGroupTest {
 
     @Test
     void aLeadershipThatComesAndGoesIsLoggedAndSoIsALostSession() {
-        Logger logger = (Logger) LoggerFactory.getLogger(LockOwner.class.getPackageName());
+        Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class.getPackageName());
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         logger.addAppender(logged);

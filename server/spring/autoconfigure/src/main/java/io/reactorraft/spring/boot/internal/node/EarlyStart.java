@@ -129,7 +129,7 @@ public final class EarlyStart implements SmartInitializingSingleton {
      * For a blocking call that may be left out: starts the node, and waits for the first group.
      *
      * @return false in a training run
-     * @throws CompletionException if a bean that is made gets no group
+     * @throws java.util.concurrent.CompletionException if a bean that is made gets no group
      */
     public boolean awaitFirstGroup() {
         if (isNeeded()) {

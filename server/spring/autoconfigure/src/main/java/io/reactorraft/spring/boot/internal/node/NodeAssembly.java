@@ -32,14 +32,15 @@ public final class NodeAssembly {
     }
 
     public RaftNodeBuilder<?, ?> withFixedMembers(@Nullable StateMachine<?, ?> stateMachine) {
-        MemberAddresses place =
+        MemberAddresses addresses =
                 MemberAddresses.of(properties, environment, () -> MemberAddresses.hostName(System.getenv()));
-        RaftNodeBuilder<?, ?> builder =
-                stateMachine == null ? RaftNode.builder(place.id()) : RaftNode.builder(place.id(), stateMachine);
+        RaftNodeBuilder<?, ?> builder = stateMachine == null
+                ? RaftNode.builder(addresses.id())
+                : RaftNode.builder(addresses.id(), stateMachine);
         builder.dataDir(dataDir(properties)).clusterId(properties.clusterId());
-        founders(builder, place);
-        join(builder, place.seeds());
-        addresses(builder, place.address(), place.listen());
+        founders(builder, addresses);
+        join(builder, addresses.seeds());
+        addresses(builder, addresses.address(), addresses.listen());
         return builder.foundWithout(properties.foundWithout().toArray(String[]::new));
     }
 
@@ -80,9 +81,9 @@ public final class NodeAssembly {
         }
     }
 
-    private static void founders(RaftNodeBuilder<?, ?> builder, MemberAddresses place) {
+    private static void founders(RaftNodeBuilder<?, ?> builder, MemberAddresses addresses) {
         try {
-            builder.members(place.founders().toArray(String[]::new));
+            builder.members(addresses.founders().toArray(String[]::new));
         } catch (IllegalArgumentException refused) {
             throw refused(PREFIX + "members", refused);
         }

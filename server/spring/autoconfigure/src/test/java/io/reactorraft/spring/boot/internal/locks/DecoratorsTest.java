@@ -7,7 +7,7 @@ import java.lang.reflect.Method;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A decorator that inherits a default method would hide what the real object does. */
+/** A decorator that inherits a default method would hide what the real object does. Spring cannot advise a final class. */
 class DecoratorsTest {
     @ParameterizedTest
     @ValueSource(
@@ -20,7 +20,7 @@ class DecoratorsTest {
                 WatchedMap.class,
                 WatchedAdmin.class
             })
-    void itPassesEveryMethodOnAndSpringCanAdviseIt(Class<?> decorator) {
+    void itInheritsNoDefaultMethodAndIsNotFinal(Class<?> decorator) {
         assertThat(decorator.getMethods()).noneMatch(Method::isDefault);
         assertThat(decorator).isNotFinal();
     }

@@ -1,0 +1,8 @@
+package io.reactorraft.coordination.internal.state;
+
+/** Reads a clock on purpose. */
+class ViolatingState {
+    long now() {
+        return System.nanoTime();
+    }
+}
