@@ -40,7 +40,7 @@ record PackageOrder(String top, List<String> packages, String wiring) {
             of(
                     "testkit",
                     "API internal.world internal.faults internal.cluster internal.cores",
-                    "AddressSpace|ApplicationNode|CoreCluster|FaultySnapshotStore|Simulated.*|Simulation|TestRaft|TestGroup"));
+                    "AddressSpace|ApplicationNode|CoreCluster|Diall.*|FaultySnapshotStore|Simulat(ed.*|ion)|Test(Raft|Group)"));
 
     private static PackageOrder of(String top, String packages, String wiring) {
         return new PackageOrder("io.reactorraft." + top, List.of(packages.split(" ")), wiring);

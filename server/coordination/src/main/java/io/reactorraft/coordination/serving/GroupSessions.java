@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** The sessions of clients, as one node of the group offers them. The group has all of their state; this only waits with them. */
-public final class GroupSessions implements ClientSessions {
+final class GroupSessions implements ClientSessions {
     /** Of those that wait for a name, so many are shown. */
     static final int MAX_SHOWN = 100;
 
@@ -39,7 +39,7 @@ public final class GroupSessions implements ClientSessions {
     private final StateLists lists;
     private final Mono<Answer> outOfTouch;
 
-    public GroupSessions(Group group, Workers workers) {
+    GroupSessions(Group group, Workers workers) {
         this.group = group;
         this.workers = workers;
         this.backend = new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME, waiting);
@@ -48,7 +48,7 @@ public final class GroupSessions implements ClientSessions {
     }
 
     /** Does nothing until the node runs, and ends with it. */
-    public GroupSessions start() {
+    GroupSessions start() {
         backend.start().ended().subscribe(nothing -> {}, impossible -> {}, waiting::end);
         return this;
     }
