@@ -1,6 +1,5 @@
 package io.reactorraft.internal.state;
 
-import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.Payload;
@@ -17,7 +16,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * All state machines of a node: the application's own, and the parts beside it ({@link RaftNodeBuilder#part}).
+ * All state machines of a node: the application's own, and the parts beside it ({@code RaftNodeBuilder.part}).
  *
  * <p><b>Threads.</b> Any.
  */
