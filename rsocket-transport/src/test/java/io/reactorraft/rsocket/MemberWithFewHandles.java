@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /** A process of {@code FileHandlesTest}: does what each line of its input says, and tells the result. */
@@ -22,7 +22,7 @@ public final class MemberWithFewHandles {
 
     private MemberWithFewHandles() {}
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws Exception {
         try (Cluster cluster = new Cluster();
                 LogCapture log = LogCapture.of("io.reactorraft.rsocket");
                 BufferedReader commands =
@@ -31,10 +31,7 @@ public final class MemberWithFewHandles {
             TransportNode peer = cluster.start("b");
             member.ear().answering(Mono::just);
             peer.request(member.address(), "warm up"); // so that no class has yet to be opened
-            // Unlike a jar, a folder of classes needs a handle for each class, and one that failed to load stays
-            // missing.
-            new QuietLog(LoggerFactory.getLogger(MemberWithFewHandles.class), System::nanoTime)
-                    .warn("warm up", "warm up");
+            loadTheTransport();
             System.out.println("listens on " + member.address());
             for (String command = commands.readLine(); command != null; command = commands.readLine()) {
                 switch (command) {
@@ -55,6 +52,23 @@ public final class MemberWithFewHandles {
                         System.out.println(
                                 "warned " + log.containing("file handles").size() + " times");
                 }
+            }
+        }
+    }
+
+    /** Unlike the jar of a user, a folder needs a handle for each class. A class that failed to load stays missing. */
+    private static void loadTheTransport() throws Exception {
+        Path folder = Path.of(RSocketTransport.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".class")).toList()) {
+                String name =
+                        folder.relativize(file).toString().replace(".class", "").replace('/', '.');
+                Class.forName(name, false, RSocketTransport.class.getClassLoader());
             }
         }
     }
