@@ -47,6 +47,14 @@ public record Alarm(Kind kind, String message) {
         /** With discovery: applications of different names share the group, and no cluster id says that they are meant to. */
         MIXED_APPLICATIONS,
         /** With fixed members: the node has known no leader for long. It may have been removed while no member could tell it. */
-        NO_LEADER
+        NO_LEADER,
+        /** With a store: the group's lease is not renewed, or this instance cannot reach the store. Locks and jobs stop. */
+        NO_LEASE,
+        /** With a store: the state cannot be saved, or will soon be too large for that. */
+        STATE_NOT_SAVED,
+        /** With a store: the record or the saved state is damaged, or of a later program. It is not overwritten, and no group begins. */
+        STORE_UNREADABLE,
+        /** With a store: the record was deleted or replaced by an older one. Two groups may have run, and a firing may be repeated. */
+        STORE_TURNED_BACK
     }
 }

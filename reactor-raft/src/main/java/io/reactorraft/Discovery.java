@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.NameService;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -33,6 +34,15 @@ public interface Discovery {
                 .orElseThrow(
                         () -> new IllegalArgumentException(
                                 "discovery by DNS needs reactor-raft-rsocket on the class path: add it, or implement Discovery"));
+    }
+
+    /**
+     * Has the instances meet in a store, such as the application's database, instead of a list. One record says which group exists and where
+     * it is. There is no settle time, no silent instance holds a bootstrap up, and the state outlasts the last instance. The group serves only
+     * while its leader reaches the store. Applications that share a store need different {@linkplain RaftNodeBuilder#clusterId cluster ids}.
+     */
+    static StoreDiscovery inStore(GroupStore store) {
+        return new StoreDiscovery(store, 0, ReadinessConfig.DEFAULT);
     }
 
     /**

@@ -23,7 +23,11 @@ public record GroupBegan(Instant time, long firstTerm, Origin origin, String fou
         /** No instance had a state. This is the first start, or the state was lost with the last instance. */
         EMPTY("empty"),
         /** The newest state that a running instance had. The last acknowledged writes may be missing. */
-        SURVIVOR("from a survivor, possibly incomplete");
+        SURVIVOR("from a survivor, possibly incomplete"),
+        /** The state that the last member put into the {@linkplain Discovery#inStore store} when it stopped. No write is missing. */
+        SAVED("saved at an orderly stop"),
+        /** The latest state in the store, after a crash. The last acknowledged writes may be missing. */
+        SAVED_EARLIER("saved, possibly incomplete");
 
         private final String description;
 

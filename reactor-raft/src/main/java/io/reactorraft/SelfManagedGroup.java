@@ -83,4 +83,23 @@ public interface SelfManagedGroup {
      * @param address {@code host:port} as it is listed, or the host alone
      */
     Mono<Void> bootstrapWithout(String address);
+
+    /** How the group stands with its {@linkplain Discovery#inStore store}; empty if it has none. Never blocks. */
+    default Optional<StoreStatus> store() {
+        return Optional.empty();
+    }
+
+    /** Whether the present group began with all that earlier groups have {@linkplain Claimant claimed}. Never blocks. */
+    default boolean hasAllClaims() {
+        return false;
+    }
+
+    /**
+     * Completes once the store has the {@linkplain Claimant claims} as of this command or a later one; at once if there is no store.
+     *
+     * <p>Errors: {@link RaftException.OutcomeUnknown} after {@link RaftConfig#requestTimeout}, or if the command's group has ended.
+     */
+    default Mono<Void> awaitStored(Applied<?> command) {
+        return Mono.empty();
+    }
 }

@@ -89,7 +89,19 @@ public enum Metric {
     /** With discovery: memberships that ended while the process went on. */
     MEMBERSHIPS_ENDED(Kind.COUNTER),
     /** With discovery: states that this instance saved to a file, because it went over to a group that lacks them. */
-    STATES_SAVED(Kind.COUNTER);
+    STATES_SAVED(Kind.COUNTER),
+    /** With a store: groups that this instance bootstrapped from the saved state. */
+    BOOTSTRAPS_FROM_SAVED(Kind.COUNTER),
+    /** With a store: one while the group of this instance has its lease, else zero. */
+    STORE_LEASE_HELD(Kind.GAUGE),
+    /** With a store: for how many milliseconds the group has had changes that the saved state lacks. */
+    STORE_UNSAVED_AGE(Kind.GAUGE),
+    /** With a store: bytes of the saved state. */
+    STORE_STATE_BYTES(Kind.GAUGE),
+    /** With a store: one call of this instance that the store answered. */
+    STORE_CALL_DURATION(Kind.TIMER),
+    /** With a store: calls of this instance that failed, or got no answer in time. */
+    STORE_CALL_FAILURES(Kind.COUNTER);
 
     private final Kind kind;
 
