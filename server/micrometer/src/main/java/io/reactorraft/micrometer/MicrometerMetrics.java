@@ -61,7 +61,8 @@ public final class MicrometerMetrics implements RaftMetrics {
 
     /** The name under which a metric is registered. */
     static String name(Metric metric) {
-        return "raft." + metric.name().toLowerCase(Locale.ROOT).replace('_', '.');
+        String name = "raft." + metric.name().toLowerCase(Locale.ROOT).replace('_', '.');
+        return metric == Metric.STORE_UNSAVED_AGE ? name + SECONDS : name;
     }
 
     @Override
@@ -114,7 +115,8 @@ public final class MicrometerMetrics implements RaftMetrics {
             }
             case GAUGE -> {
                 AtomicLong latest = new AtomicLong();
-                Gauge.builder(name(key.metric), latest, AtomicLong::get)
+                double perUnit = key.metric == Metric.STORE_UNSAVED_AGE ? 1e3 : 1;
+                Gauge.builder(name(key.metric), latest, value -> value.get() / perUnit)
                         .tags(all)
                         .strongReference(true)
                         .register(registry);
