@@ -36,6 +36,7 @@
     <module>reactor-raft/embedded</module>
     <module>reactor-raft/bom</module>
     <module>server/micrometer</module>
+    <module>server/sql</module>
     <module>server/coordination/marker</module>
     <module>server/coordination</module>
     <module>server/coordination/suites</module>
@@ -97,6 +98,22 @@
     <java-diff-utils.version>4.16</java-diff-utils.version>
     <jmh.version>1.37</jmh.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
+
+    <!-- Databases, as in Spring Boot 3.2.0. Users bring their own drivers and pools. The JDBC drivers of MariaDB (LGPL) and
+         MySQL (GPL with the FOSS exception) are for tests alone. Liquibase is Apache-2.0 only before version 5. -->
+    <r2dbc-spi.version>1.0.0.RELEASE</r2dbc-spi.version>
+    <r2dbc-pool.version>1.0.1.RELEASE</r2dbc-pool.version>
+    <r2dbc-h2.version>1.0.0.RELEASE</r2dbc-h2.version>
+    <r2dbc-postgresql.version>1.0.2.RELEASE</r2dbc-postgresql.version>
+    <r2dbc-mariadb.version>1.1.4</r2dbc-mariadb.version>
+    <r2dbc-mysql.version>1.0.5</r2dbc-mysql.version>
+    <hikaricp.version>5.0.1</hikaricp.version>
+    <h2.version>2.2.224</h2.version>
+    <postgresql.version>42.6.0</postgresql.version>
+    <mariadb.version>3.2.0</mariadb.version>
+    <mysql.version>8.1.0</mysql.version>
+    <flyway.version>9.22.3</flyway.version>
+    <liquibase.version>4.24.0</liquibase.version>
 
     <!-- What we build with. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -192,6 +209,11 @@
       <dependency>
         <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-sql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -402,6 +424,89 @@
         <groupId>org.openjdk.jmh</groupId>
         <artifactId>jmh-generator-annprocess</artifactId>
         <version>${jmh.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.r2dbc</groupId>
+        <artifactId>r2dbc-spi</artifactId>
+        <version>${r2dbc-spi.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.r2dbc</groupId>
+        <artifactId>r2dbc-pool</artifactId>
+        <version>${r2dbc-pool.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.r2dbc</groupId>
+        <artifactId>r2dbc-h2</artifactId>
+        <version>${r2dbc-h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>r2dbc-postgresql</artifactId>
+        <version>${r2dbc-postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb</groupId>
+        <artifactId>r2dbc-mariadb</artifactId>
+        <version>${r2dbc-mariadb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.asyncer</groupId>
+        <artifactId>r2dbc-mysql</artifactId>
+        <version>${r2dbc-mysql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikaricp.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.h2database</groupId>
+        <artifactId>h2</artifactId>
+        <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>${mariadb.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.github.waffle</groupId>
+            <artifactId>waffle-jna</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.mysql</groupId>
+        <artifactId>mysql-connector-j</artifactId>
+        <version>${mysql.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.flywaydb</groupId>
+        <artifactId>flyway-core</artifactId>
+        <version>${flyway.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.liquibase</groupId>
+        <artifactId>liquibase-core</artifactId>
+        <version>${liquibase.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.opencsv</groupId>
+            <artifactId>opencsv</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -50,6 +50,11 @@
       </dependency>
       <dependency>
         <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
         <artifactId>reactor-raft-coordination</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -1,0 +1,118 @@
+package io.reactorraft.sql;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What differs between the databases. MariaDB speaks as MySQL does. */
+enum Dialect {
+    POSTGRESQL("NOT pg_is_in_recovery()"),
+    // Some versions give these variables as numbers, and others as words.
+    MYSQL("CONCAT(@@global.read_only) IN ('0', 'OFF') AND CONCAT(@@global.innodb_read_only) IN ('0', 'OFF')"),
+    H2("NOT READONLY()");
+
+    private final String isPrimary;
+    private final String createTable;
+
+    Dialect(String isPrimary) {
+        this.isPrimary = isPrimary;
+        this.createTable = script("schema-" + name().toLowerCase(Locale.ROOT) + ".sql");
+    }
+
+    /** The first call reads the scripts, so its thread must be free to block. */
+    static Dialect of(String product) {
+        String name = product.toLowerCase(Locale.ROOT);
+        if (name.contains("postgresql")) {
+            return POSTGRESQL;
+        }
+        if (name.contains("mysql") || name.contains("mariadb")) {
+            return MYSQL;
+        }
+        if (name.equals("h2")) {
+            return H2;
+        }
+        throw new UnsupportedOperationException("The database is " + product + ". A group can meet only in PostgreSQL, MySQL, MariaDB or H2.");
+    }
+
+    private static String script(String name) {
+        try (InputStream script = Objects.requireNonNull(Dialect.class.getResourceAsStream(name), name)) {
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8).replaceAll("--.*|;", "").replaceAll("\\s+", " ").strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    String createTable() {
+        return createTable;
+    }
+
+    /** A query with at least one row. The first column is null on a read-only server, and the others are null if no record matches. */
+    String select(String columns, String condition) {
+        return "SELECT CASE WHEN " + isPrimary + " THEN 'primary' END AS server_role, " + columns
+                + " FROM (SELECT 1 AS n) one_row LEFT JOIN reactor_raft ON " + condition;
+    }
+
+    String insert() {
+        String insert = "INSERT INTO reactor_raft (version, content, group_name, record_name) VALUES (?, ?, ?, ?)";
+        // PostgreSQL would log each lost race as an error.
+        return this == POSTGRESQL ? insert + " ON CONFLICT DO NOTHING" : insert;
+    }
+
+    /** MySQL gets bytes, so that the character set of the connection does not matter. */
+    Object encode(String name) {
+        return this == MYSQL ? name.getBytes(StandardCharsets.UTF_8) : name;
+    }
+
+    Class<?> nameType() {
+        return this == MYSQL ? byte[].class : String.class;
+    }
+
+    String decode(Object name) {
+        return this == MYSQL ? new String((byte[]) name, StandardCharsets.UTF_8) : (String) name;
+    }
+
+    /** Takes the user as {@code CURRENT_USER} gives it. */
+    String grant(String user) {
+        int at = user.lastIndexOf('@');
+        String grantee = this == MYSQL && at >= 0 ? quote(user.substring(0, at)) + "@" + quote(user.substring(at + 1)) : quote(user);
+        return "GRANT SELECT, INSERT, UPDATE, DELETE ON reactor_raft TO " + grantee;
+    }
+
+    private String quote(String name) {
+        String mark = this == MYSQL ? "`" : "\"";
+        return mark + name.replace(mark, mark + mark) + mark;
+    }
+
+    Fault faultOf(@Nullable String sqlState, int code) {
+        return switch (this) {
+            case POSTGRESQL -> switch (String.valueOf(sqlState)) {
+                case "42P01" -> Fault.NO_TABLE;
+                case "42501" -> Fault.NO_RIGHT;
+                case "23505", "42P07", "42710" -> Fault.DUPLICATE;
+                case "40001", "40P01" -> Fault.CONFLICT;
+                case "25006" -> Fault.READ_ONLY;
+                default -> Fault.OTHER;
+            };
+            case MYSQL -> switch (code) {
+                case 1146 -> Fault.NO_TABLE;
+                case 1142, 1143 -> Fault.NO_RIGHT;
+                case 1062 -> Fault.DUPLICATE;
+                case 1020, 1213 -> Fault.CONFLICT;
+                case 1290, 1792, 1836 -> Fault.READ_ONLY;
+                default -> Fault.OTHER;
+            };
+            case H2 -> switch (code) {
+                case 42102, 42103, 42104 -> Fault.NO_TABLE;
+                case 90096 -> Fault.NO_RIGHT;
+                case 23505, 42101 -> Fault.DUPLICATE;
+                case 40001, 90131 -> Fault.CONFLICT;
+                case 90097 -> Fault.READ_ONLY;
+                default -> Fault.OTHER;
+            };
+        };
+    }
+}

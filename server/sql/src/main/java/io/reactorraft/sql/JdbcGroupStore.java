@@ -1,0 +1,12 @@
+package io.reactorraft.sql;
+
+import javax.sql.DataSource;
+
+/** A {@link SqlGroupStore} over JDBC. It calls the driver on threads of its own. */
+public final class JdbcGroupStore extends Table implements SqlGroupStore {
+
+    /** Does not connect yet. The data source must lead to the primary server, and must stay open until the store is closed. */
+    public JdbcGroupStore(DataSource dataSource) {
+        super(threads -> JdbcLink.connector(dataSource, threads));
+    }
+}

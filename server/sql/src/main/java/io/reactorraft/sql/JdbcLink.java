@@ -1,0 +1,181 @@
+package io.reactorraft.sql;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+
+/** A connection of JDBC. Thread-safe: a statement holds the monitor, so a busy connection never goes back to its pool. */
+final class JdbcLink implements Link {
+
+    private static final Pattern HOST = Pattern.compile("^[\\w:+-]+//(?:[^/?;]*@)?(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]+))(?::\\d+)?(?:[,/?;]|$)");
+
+    private final Connection connection;
+    private final StoreThreads threads;
+    private final Dialect dialect;
+    private final Optional<String> host;
+    private final Deque<Step> restore = new ArrayDeque<>();
+    private volatile @Nullable Statement running;
+
+    private JdbcLink(Connection connection, StoreThreads threads) throws SQLException {
+        this.connection = connection;
+        this.threads = threads;
+        dialect = Dialect.of(connection.getMetaData().getDatabaseProductName());
+        host = hostOf(String.valueOf(connection.getMetaData().getURL()));
+        try {
+            int timeout = connection.getNetworkTimeout();
+            connection.setNetworkTimeout(Runnable::run, (int) KeptConnection.TIMEOUT.toMillis());
+            restore.push(() -> connection.setNetworkTimeout(Runnable::run, timeout));
+        } catch (SQLFeatureNotSupportedException e) {
+            // The timeout only frees a thread that aborting has not freed.
+        }
+        if (!connection.getAutoCommit()) {
+            connection.setAutoCommit(true);
+            restore.push(() -> connection.setAutoCommit(false));
+        }
+        if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            restore.push(() -> connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED));
+        }
+    }
+
+    static Connector connector(DataSource source, StoreThreads threads) {
+        Objects.requireNonNull(source, "dataSource");
+        return (connected, failed) -> {
+            threads.connecting().execute(() -> {
+                try {
+                    connected.accept(open(source, threads));
+                } catch (SQLException | RuntimeException | LinkageError e) {
+                    failed.accept(e);
+                }
+            });
+            // JDBC cannot end an attempt.
+            return Disposables.disposed();
+        };
+    }
+
+    private static Link open(DataSource source, StoreThreads threads) throws SQLException {
+        Connection connection = source.getConnection();
+        try {
+            return new JdbcLink(connection, threads);
+        } catch (SQLException | RuntimeException e) {
+            try (connection) {
+                throw e;
+            }
+        }
+    }
+
+    /** The first host of the URL. */
+    static Optional<String> hostOf(String url) {
+        Matcher plain = HOST.matcher(url.replaceFirst("//(?:address=)?\\(host=([^),]+).*", "//$1"));
+        return plain.find() ? Optional.of(plain.group(plain.group(1) != null ? 1 : 2)) : Optional.empty();
+    }
+
+    @Override
+    public Dialect dialect() {
+        return dialect;
+    }
+
+    @Override
+    public Optional<String> host() {
+        return host;
+    }
+
+    @Override
+    public Mono<Long> update(String sql, Object... parameters) {
+        return threads.call(() -> execute(sql, parameters, statement -> (long) statement.executeUpdate()));
+    }
+
+    @Override
+    public Mono<List<Row>> query(String sql, List<Class<?>> columns, Object... parameters) {
+        return threads.call(() -> execute(sql, parameters, statement -> {
+            try (ResultSet result = statement.executeQuery()) {
+                List<Row> rows = new ArrayList<>();
+                while (result.next()) {
+                    rows.add(rowOf(result, columns));
+                }
+                return rows;
+            }
+        }));
+    }
+
+    private static Row rowOf(ResultSet result, List<Class<?>> columns) throws SQLException {
+        List<Optional<Object>> values = new ArrayList<>();
+        for (Class<?> type : columns) {
+            int column = values.size() + 1;
+            values.add(Optional.ofNullable(type == byte[].class ? result.getBytes(column) : result.getObject(column, type)));
+        }
+        return new Row(values);
+    }
+
+    private synchronized <T> T execute(String sql, Object[] parameters, Execution<T> execution) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            running = statement;
+            return execution.run(statement);
+        } finally {
+            running = null;
+        }
+    }
+
+    @Override
+    public Fault faultOf(Throwable error) {
+        return error instanceof SQLException sql ? dialect.faultOf(sql.getSQLState(), sql.getErrorCode()) : Fault.OTHER;
+    }
+
+    @Override
+    public Mono<Void> release() {
+        return attempt(this::restoreAndClose);
+    }
+
+    @Override
+    public Mono<Void> abort() {
+        // A server keeps the session of a statement that waits for a lock, even if the socket is closed.
+        Statement statement = running;
+        Mono<Void> cancel = statement == null ? Mono.empty() : attempt(statement::cancel);
+        return threads.subscribe(cancel.timeout(KeptConnection.GRACE, Mono.empty(), threads.serial())
+                .then(attempt(() -> connection.abort(Runnable::run)))
+                // A pool learns from a failed statement that the connection is broken.
+                .then(query("SELECT 1", List.of()).onErrorComplete())
+                .then(release()));
+    }
+
+    private synchronized void restoreAndClose() throws SQLException {
+        try (connection) {
+            for (Step step : restore) {
+                step.run();
+            }
+        }
+    }
+
+    private Mono<Void> attempt(Step step) {
+        return threads.call(() -> {
+            step.run();
+            return true;
+        }).onErrorComplete().then();
+    }
+
+    private interface Step {
+        void run() throws SQLException;
+    }
+
+    private interface Execution<T> {
+        T run(PreparedStatement statement) throws SQLException;
+    }
+}

@@ -1,0 +1,31 @@
+package io.reactorraft.sql;
+
+import io.reactorraft.spi.GroupStore;
+import reactor.core.publisher.Mono;
+
+/**
+ * A {@link GroupStore} in the table {@code reactor_raft} of PostgreSQL, MySQL, MariaDB or H2. The class path has the table's scripts:
+ * {@code io/reactorraft/sql/schema-postgresql.sql} and its siblings, and {@code io/reactorraft/sql/changelog.xml} for Liquibase.
+ *
+ * <p>The store takes one connection at its first call and keeps it, so an exhausted pool does not delay it. It replaces a connection that
+ * breaks, hangs, or leads to a read-only server. Each statement commits by itself, outside the caller's transaction.
+ *
+ * <p>A call fails with a {@link SchemaException} if the table or a right is missing, with an {@link UnsupportedOperationException} on any
+ * other database, and otherwise with a {@link DatabaseException}.
+ *
+ * <p><b>Threads.</b> Any. Publishers signal on a thread of the store, which must not be blocked.
+ */
+public interface SqlGroupStore extends GroupStore {
+
+    /** Creates the table, unless it exists. Several instances may do so at once. */
+    Mono<Void> createTable();
+
+    /** Completes if the store can read and write the table. It changes no row. */
+    Mono<Void> check();
+
+    /** Whether the database is H2, and runs inside this process. */
+    Mono<Boolean> isEmbedded();
+
+    /** Gives the connection back. Unanswered and later calls fail. */
+    Mono<Void> close();
+}

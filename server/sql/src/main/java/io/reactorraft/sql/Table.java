@@ -1,0 +1,128 @@
+package io.reactorraft.sql;
+
+import io.reactorraft.spi.GroupStore;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
+
+/** The statements of both stores. Thread-safe. */
+abstract class Table implements SqlGroupStore {
+
+    /** How often a statement is sent again that was rolled back in favour of another, as strict isolation levels have it. */
+    static final int MAX_RETRIES = 5;
+
+    private static final String KEY = "group_name = ? AND record_name = ?";
+    private static final String NO_ROWS = "SELECT group_name, record_name, version, content FROM reactor_raft WHERE 1 = 0";
+
+    private final KeptConnection connection;
+
+    Table(Function<StoreThreads, Link.Connector> connector) {
+        StoreThreads threads = new StoreThreads();
+        connection = new KeptConnection(connector.apply(threads), threads.serial());
+    }
+
+    @Override
+    public Mono<Versioned> read(String group, String name) {
+        return call(link -> {
+            Dialect dialect = link.dialect();
+            return link.query(dialect.select("version, content", KEY), List.of(String.class, Long.class, byte[].class), dialect.encode(group), dialect.encode(name))
+                    .map(rows -> requirePrimary(rows).get(0))
+                    .flatMap(row -> Mono.justOrEmpty(row.get(1, Long.class))
+                            .map(version -> new Versioned(version, ByteBuffer.wrap(row.get(2, byte[].class).orElseThrow()))));
+        });
+    }
+
+    @Override
+    public Mono<Boolean> replace(String group, String name, long expectedVersion, Versioned next) {
+        // MySQL without its strict mode would cut what is too long.
+        if (group.length() > MAX_GROUP_LENGTH || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_LENGTH || next.value().remaining() > MAX_VALUE_BYTES) {
+            return Mono.error(new IllegalArgumentException("The record " + name + " of " + group + " exceeds a limit of GroupStore"));
+        }
+        return call(link -> {
+            Dialect dialect = link.dialect();
+            byte[] content = new byte[next.value().remaining()];
+            next.value().get(content);
+            Mono<Long> changed = expectedVersion == ABSENT
+                    ? link.update(dialect.insert(), next.version(), content, dialect.encode(group), dialect.encode(name))
+                            .onErrorReturn(is(link, Fault.DUPLICATE), 0L)
+                    : link.update("UPDATE reactor_raft SET version = ?, content = ? WHERE " + KEY + " AND version = ?",
+                            next.version(), content, dialect.encode(group), dialect.encode(name), expectedVersion);
+            return changed.map(rows -> rows > 0);
+        });
+    }
+
+    @Override
+    public Flux<String> names(String group) {
+        return call(link -> namesOf(link, group)).flatMapIterable(names -> names);
+    }
+
+    private static Mono<List<String>> namesOf(Link link, String group) {
+        Dialect dialect = link.dialect();
+        return link.query(dialect.select("record_name", "group_name = ?"), List.of(String.class, dialect.nameType()), dialect.encode(group))
+                .map(rows -> requirePrimary(rows).stream().flatMap(row -> row.get(1, Object.class).stream()).map(dialect::decode).toList());
+    }
+
+    @Override
+    public Mono<Void> remove(String group, String name) {
+        return call(link -> link.update("DELETE FROM reactor_raft WHERE " + KEY, link.dialect().encode(group), link.dialect().encode(name)).then());
+    }
+
+    @Override
+    public Mono<String> host() {
+        return call(link -> Mono.justOrEmpty(link.host())).onErrorComplete();
+    }
+
+    @Override
+    public Mono<Void> createTable() {
+        // Even with IF NOT EXISTS, creating needs a right, and can lose a race.
+        return call(link -> link.query(NO_ROWS, List.of()).then()
+                .onErrorResume(is(link, Fault.NO_TABLE), missing -> link.update(link.dialect().createTable())
+                        .then()
+                        .onErrorResume(refusal -> link.query(NO_ROWS, List.of()).then().onErrorMap(stillMissing -> refusal))
+                        .onErrorMap(is(link, Fault.NO_RIGHT), refusal -> Diagnosis.mayNotCreate(link.dialect(), refusal))));
+    }
+
+    @Override
+    public Mono<Void> check() {
+        return call(link -> namesOf(link, "")
+                .then(link.update("INSERT INTO reactor_raft (group_name, record_name, version, content) " + NO_ROWS))
+                .then(link.update("UPDATE reactor_raft SET version = version, content = content WHERE " + "group_name = '' AND 1 = 0"))
+                .then(link.update("DELETE FROM reactor_raft WHERE group_name = '' AND 1 = 0"))
+                .then());
+    }
+
+    @Override
+    public Mono<Boolean> isEmbedded() {
+        return call(link -> link.dialect() == Dialect.H2
+                ? link.query("SELECT 1 FROM INFORMATION_SCHEMA.SESSIONS WHERE SESSION_ID = SESSION_ID() AND SERVER IS NULL", List.of()).map(rows -> !rows.isEmpty())
+                : Mono.just(false));
+    }
+
+    @Override
+    public Mono<Void> close() {
+        return connection.close();
+    }
+
+    private <T> Mono<T> call(Function<Link, Mono<T>> statement) {
+        return connection.call(link -> statement.apply(link)
+                .retryWhen(Retry.max(MAX_RETRIES).filter(is(link, Fault.CONFLICT)).onRetryExhaustedThrow((retry, last) -> last.failure()))
+                .onErrorResume(error -> Diagnosis.explain(link, error)));
+    }
+
+    private static Predicate<Throwable> is(Link link, Fault fault) {
+        return error -> link.faultOf(error) == fault;
+    }
+
+    /** A replica may lag, and a lease would then look expired. */
+    private static List<Link.Row> requirePrimary(List<Link.Row> rows) {
+        if (rows.get(0).get(0, String.class).isEmpty()) {
+            throw Diagnosis.readOnly(null);
+        }
+        return rows;
+    }
+}
