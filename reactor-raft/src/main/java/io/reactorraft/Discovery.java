@@ -40,6 +40,7 @@ public interface Discovery {
      * Has the instances meet in a store, such as the application's database, instead of a list. One record says which group exists and where
      * it is. There is no settle time, no silent instance holds a bootstrap up, and the state outlasts the last instance. The group serves only
      * while its leader reaches the store. Applications that share a store need different {@linkplain RaftNodeBuilder#clusterId cluster ids}.
+     * With TLS, a certificate for the cluster id is accepted from every instance.
      */
     static StoreDiscovery inStore(GroupStore store) {
         return new StoreDiscovery(store, 0, ReadinessConfig.DEFAULT);

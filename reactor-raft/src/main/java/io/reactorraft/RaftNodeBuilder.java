@@ -385,6 +385,10 @@ public final class RaftNodeBuilder<C, R> {
         refuse(transport != null, "transport(...)", fixed + ": use transports(...)");
         refuse(logStore != null, "logStore(...)", fixed + ": use logStores(...)");
         refuse(snapshotStore != null, "snapshotStore(...)", fixed + ": use snapshotStores(...)");
+        refuse(
+                settle != null && discovery instanceof StoreDiscovery,
+                "settle(...)",
+                "is for a list of instances, and this node has a store");
         if (discovery != null && !stateMayBeLost) {
             BuilderChecks.requireAcceptedLoss(stateMachine, parts);
         }

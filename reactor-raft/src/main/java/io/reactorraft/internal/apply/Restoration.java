@@ -94,9 +94,20 @@ public final class Restoration {
                         .filter(part -> part.getName().equals(known.getName()))
                         .forEach(part ->
                                 warnOfLater("the part " + part.getName(), part.getStateVersion(), known.getVersion())));
+        return load(
+                state, snapshot, Flux.defer(() -> node.services().snapshots().load(snapshot)), applyThread);
+    }
+
+    /** Replaces the state by this content. Completes on the apply thread. */
+    public static Mono<Void> load(
+            ReplicatedState state, SnapshotMetadata snapshot, Flux<ByteBuffer> content, SerialQueue applyThread) {
         return Mono.using(
                         () -> new SnapshotDelivery(applyThread),
-                        delivery -> state.restore(snapshot, contentOf(snapshot, delivery), delivery)
+                        delivery -> state.restore(
+                                        snapshot,
+                                        content.publishOn(delivery, BUFFERS_AHEAD)
+                                                .doOnNext(buffer -> applyThread.progressed()),
+                                        delivery)
                                 .subscribeOn(delivery),
                         SnapshotDelivery::dispose)
                 .publishOn(applyThread)
@@ -114,14 +125,6 @@ public final class Restoration {
                     machine,
                     known);
         }
-    }
-
-    private Flux<ByteBuffer> contentOf(SnapshotMetadata snapshot, SnapshotDelivery delivery) {
-        return node.services()
-                .snapshots()
-                .load(snapshot)
-                .publishOn(delivery, BUFFERS_AHEAD)
-                .doOnNext(buffer -> applyThread.progressed());
     }
 
     private void loaded(SnapshotMetadata snapshot, long begun) {

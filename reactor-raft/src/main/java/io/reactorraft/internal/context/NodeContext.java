@@ -22,16 +22,22 @@ public record NodeContext(
         NodeThreads threads,
         Lifecycle lifecycle,
         RunLoop loop,
-        ByteString bootId) {
+        ByteString bootId,
+        GroupLease lease) {
 
     public static NodeContext of(NodeSettings settings, NodeServices services, NodeThreads threads) {
+        return of(settings, services, threads, GroupLease.NONE);
+    }
+
+    public static NodeContext of(NodeSettings settings, NodeServices services, NodeThreads threads, GroupLease lease) {
         return new NodeContext(
                 settings,
                 services,
                 threads,
                 new Lifecycle(settings.logPrefix(), threads, settings.shareOfGrace(1)),
                 new RunLoop(threads.loop().createWorker(), threads.nanoTime()),
-                bootId(threads.seed()));
+                bootId(threads.seed()),
+                lease);
     }
 
     private static ByteString bootId(long seed) {

@@ -5,6 +5,7 @@ import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.GroupOrigin;
@@ -13,6 +14,7 @@ import io.reactorraft.proto.Part;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.StateSource;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -36,14 +38,22 @@ final class FirstSnapshot {
     private final @Nullable AppliedView survivor;
     private final List<SearchNote> all;
     private final GroupOrigin origin;
+    private final @Nullable Inheritance inheritance;
 
     /**
      * Writes nothing yet.
      *
      * @param survivor what the state machines hold; null: the group begins empty
      * @param others what all other instances have said in the deciding round
+     * @param inheritance null: the group has no store
      */
-    FirstSnapshot(Instance instance, @Nullable AppliedView survivor, SearchNote own, List<SearchNote> others) {
+    FirstSnapshot(
+            Instance instance,
+            @Nullable AppliedView survivor,
+            SearchNote own,
+            List<SearchNote> others,
+            @Nullable Inheritance inheritance) {
+        this.inheritance = inheritance;
         this.instance = instance;
         this.survivor = survivor;
         this.all = Stream.concat(Stream.of(own), others.stream()).toList();
@@ -62,6 +72,9 @@ final class FirstSnapshot {
                     StateSource.newBuilder().setFounder(before.getFounder()).setIndex(survivor.index()));
             before.getSourcesList().stream().limit(MAX_SOURCES - 1).forEach(begun::addSources);
         }
+        if (inheritance != null) {
+            inheritance.describe(begun, survivor);
+        }
         this.origin = begun.build();
     }
 
@@ -73,7 +86,8 @@ final class FirstSnapshot {
     Mono<Void> write(NodeServices services, io.reactorraft.proto.Member self) {
         Scheduler apply = instance.threads().apply();
         Mono<Void> prepared = survivor == null ? instance.machines().restoreFirstStates(apply) : Mono.empty();
-        return prepared.then(Mono.fromCallable(() -> new ReplicatedState(instance.machines()).beginGroup(outline(self)))
+        return prepared.then(Mono.fromCallable(() ->
+                                new ReplicatedState(instance.machines()).beginGroup(outline(self), this::handClaimsTo))
                         .subscribeOn(apply))
                 .flatMap(captured -> services.snapshots().save(captured.metadata(), captured.content()))
                 .flatMap(saved -> Founding.mark(services.log(), services.snapshots(), saved));
@@ -81,7 +95,10 @@ final class FirstSnapshot {
 
     /** All of the snapshot but the state machines. Sessions end with their group. */
     private SnapshotMetadata outline(io.reactorraft.proto.Member self) {
-        GroupState.Builder group = survivor == null ? empty() : continued(survivor);
+        GroupState.Builder group = survivor == null ? empty() : survivor.withoutMembersAndSessions();
+        if (inheritance != null) {
+            inheritance.addPartsWithClaims(group, instance.machines().program());
+        }
         group.setOwnRulesVersion(group.getRulesVersion())
                 .addMembers(self)
                 .addDataIds(origin.toByteString())
@@ -95,14 +112,10 @@ final class FirstSnapshot {
                 .build();
     }
 
-    private static GroupState.Builder continued(AppliedView state) {
-        GroupState.Builder group = GroupState.newBuilder()
-                .setTimeMillis(state.timeMillis())
-                .setSettings(state.settings().toProto())
-                .setRulesVersion(state.rulesVersion())
-                .setTakesCommands(state.takesCommands());
-        state.parts().forEach((name, version) -> group.addParts(part(name, version)));
-        return group;
+    private void handClaimsTo(PartState part) {
+        if (inheritance != null) {
+            inheritance.handTo(part, Instant.ofEpochMilli(origin.getTimeMillis()));
+        }
     }
 
     private GroupState.Builder empty() {

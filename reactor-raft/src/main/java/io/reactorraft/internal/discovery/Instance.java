@@ -47,6 +47,12 @@ record Instance(
         return Mono.delay(time, threads.timers()).publishOn(control).then();
     }
 
+    /** Repeats the try, with pauses, until it emits. */
+    <T> Mono<T> untilEmitted(Mono<T> attempt, Duration pause) {
+        return attempt.repeatWhenEmpty(
+                rounds -> rounds.concatMap(round -> pause(pause).thenReturn(round)));
+    }
+
     /** Waits for the step, for one share of the time that a stop may take. A slower step goes on by itself. Never fails. */
     Mono<Void> briefly(Mono<Void> step) {
         return step.cache()

@@ -3,6 +3,7 @@ package io.reactorraft.internal.discovery;
 import io.reactorraft.Discovery;
 import io.reactorraft.Member;
 import io.reactorraft.RaftConfig;
+import io.reactorraft.StoreDiscovery;
 import io.reactorraft.internal.context.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +57,11 @@ public record InstanceSettings(
                 Duration.ZERO,
                 DEFAULT_MAX_VOTERS,
                 true);
+    }
+
+    /** The names that a certificate of all instances may have. A store has no DNS name, so the cluster id stands for it. */
+    List<String> serviceNames() {
+        return discovery instanceof StoreDiscovery ? List.of(clusterId) : discovery.serviceNames();
     }
 
     /** The settings of one membership. {@code seeds} is empty for the member that bootstraps the group. */

@@ -44,6 +44,12 @@ final class KeptMachines {
         }
     }
 
+    /** The state machines hold what the store has. */
+    void loaded(AppliedView state) {
+        held = state;
+        isSaved = true;
+    }
+
     @Nullable
     AppliedView held() {
         return held;

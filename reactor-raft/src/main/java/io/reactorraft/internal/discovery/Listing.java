@@ -2,6 +2,7 @@ package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.Member;
+import io.reactorraft.StoreDiscovery;
 import io.reactorraft.spi.RaftSchedulers;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +43,7 @@ final class Listing {
         this.instance = instance;
         this.settings = instance.settings();
         this.address = settings.address();
+        this.wasListed = settings.discovery() instanceof StoreDiscovery; // it waits for no list
     }
 
     /** The node starts. */
@@ -119,6 +121,16 @@ final class Listing {
     boolean namesThisInstance(List<String> list) {
         String own = address;
         return own != null && list.contains(own);
+    }
+
+    /** With a store, the instance chooses its address itself; null: it chooses again. */
+    void chose(@Nullable String own) {
+        address = own;
+    }
+
+    /** With a store, the members stand for the list. */
+    void recorded(List<String> members) {
+        latest = members.stream().sorted().toList();
     }
 
     /** The list without this instance. */

@@ -44,7 +44,7 @@ final class MemberResources {
     Mono<Void> open(ByteString bootId) {
         services.log().measure(services.metrics());
         services.transport().measure(services.metrics());
-        services.transport().acceptServiceNames(instance.settings().discovery().serviceNames());
+        services.transport().acceptServiceNames(instance.settings().serviceNames());
         return created.doOnNext(made -> directory = made)
                 .flatMap(made -> open(settings(List.of()), bootId))
                 .publishOn(instance.control())

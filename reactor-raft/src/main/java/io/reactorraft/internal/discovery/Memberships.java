@@ -1,6 +1,7 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Alarm;
+import io.reactorraft.Applied;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.Leadership;
@@ -8,6 +9,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
 import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.StoreStatus;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.Machines;
@@ -129,7 +131,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     Mono<Void> stop() {
         return Mono.defer(() -> {
                     running.dispose();
-                    return tenure.close();
+                    return tenure.stop();
                 })
                 .subscribeOn(instance.control())
                 .doOnTerminate(() -> {
@@ -215,9 +217,16 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         return new GroupBegan(
                 Instant.ofEpochMilli(origin.getTimeMillis()),
                 origin.getFirstTerm(),
-                origin.getSourcesCount() == 0 ? GroupBegan.Origin.EMPTY : GroupBegan.Origin.SURVIVOR,
+                stateOf(origin),
                 origin.getFounder(),
                 origin.getFounder().equals(ownId));
+    }
+
+    private static GroupBegan.Origin stateOf(GroupOrigin origin) {
+        if (origin.getFromStore()) {
+            return origin.getIsWhole() ? GroupBegan.Origin.SAVED : GroupBegan.Origin.SAVED_EARLIER;
+        }
+        return origin.getSourcesCount() == 0 ? GroupBegan.Origin.EMPTY : GroupBegan.Origin.SURVIVOR;
     }
 
     @Override
@@ -275,6 +284,23 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         return records.gap().sinceItBegan(instance.nanoTime());
     }
 
+    @Override
+    public Optional<StoreStatus> store() {
+        return Optional.ofNullable(records.store()).map(store -> store.health().status());
+    }
+
+    @Override
+    public boolean hasAllClaims() {
+        return tenure.origin().filter(GroupOrigin::getHasAllClaims).isPresent();
+    }
+
+    @Override
+    public Mono<Void> awaitStored(Applied<?> command) {
+        return records.store() == null
+                ? Mono.empty()
+                : Mono.defer(() -> tenure.awaitStored(command)).publishOn(instance.signals());
+    }
+
     /** The status of the member, with the alarms of the search. */
     RaftStatus raftStatus() {
         LocalNode<C, R> member = tenure.member();
@@ -320,6 +346,10 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     @Override
     public Mono<Void> bootstrapWithout(String address) {
         Mono<Void> waived = Mono.<Void>fromRunnable(() -> {
+                    if (records.store() != null) {
+                        throw RaftException.Rejected.notAppended(
+                                "a group that meets in a store waits for no address: it begins anew once its lease has run out");
+                    }
                     String leader = raftStatus().leadership().leaderId();
                     if (leader != null) {
                         throw RaftException.Rejected.notAppended("the group waits for nobody: " + leader + " leads");

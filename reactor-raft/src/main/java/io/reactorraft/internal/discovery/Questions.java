@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -51,18 +52,24 @@ final class Questions implements Transport.Receiver {
 
     /** One answer for each address, in the order of the addresses. Never fails. */
     Mono<List<Answer>> ask(List<String> addresses, SearchNote own) {
+        return askUntil(addresses, own, PATIENCE, answer -> false);
+    }
+
+    /** The same, without the answers that come after one that is enough. */
+    Mono<List<Answer>> askUntil(List<String> addresses, SearchNote own, Duration patience, Predicate<Answer> isEnough) {
         return Flux.fromIterable(addresses)
-                .flatMap(address -> ask(address, own), MAX_AT_ONCE)
+                .flatMap(address -> askOne(address, own, patience), MAX_AT_ONCE)
+                .takeUntil(isEnough)
                 .collectSortedList(Comparator.comparing(Answer::address))
                 .publishOn(instance.control());
     }
 
-    private Mono<Answer> ask(String address, SearchNote own) {
+    private Mono<Answer> askOne(String address, SearchNote own, Duration patience) {
         return Mono.defer(() -> transport.request(group, address, bytes(own)))
                 .flatMap(bytes -> Mono.fromCallable(() -> new Answer(address, SearchNote.parseFrom(bytes), "")))
                 .onErrorResume(error -> Mono.just(Answer.failed(address, error)))
-                .timeout(PATIENCE, Mono.empty(), instance.threads().timers())
-                .defaultIfEmpty(new Answer(address, null, "no answer within " + PATIENCE.toSeconds() + " s"));
+                .timeout(patience, Mono.empty(), instance.threads().timers())
+                .defaultIfEmpty(new Answer(address, null, "no answer within " + patience.toSeconds() + " s"));
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +32,7 @@ final class Reports {
     private final Instance instance;
     private final Listing listing;
     private final Readiness readiness;
+    private final Supplier<List<Alarm>> ofStore;
     private volatile List<DiscoveryStatus.Wait> waits = List.of();
     private volatile boolean waitsForSilence;
     private volatile @Nullable Alarm waiting;
@@ -40,7 +42,8 @@ final class Reports {
 
     private record Meeting(Alarm alarm, long nanos) {}
 
-    Reports(Instance instance, Listing listing, Readiness readiness) {
+    Reports(Instance instance, Listing listing, Readiness readiness, Supplier<List<Alarm>> ofStore) {
+        this.ofStore = ofStore;
         this.instance = instance;
         this.listing = listing;
         this.readiness = readiness;
@@ -142,14 +145,16 @@ final class Reports {
     }
 
     List<Alarm> alarms() {
-        return Stream.of(listing.alarm(), Optional.ofNullable(waiting), twoGroups(), Optional.ofNullable(mixed))
-                .flatMap(Optional::stream)
-                .toList();
+        Stream<Alarm> own = Stream.of(
+                        listing.alarm(), Optional.ofNullable(waiting), twoGroups(), Optional.ofNullable(mixed))
+                .flatMap(Optional::stream);
+        return Stream.concat(ofStore.get().stream(), own).toList();
     }
 
     /** Why a request cannot be served. */
     String whyNoGroup() {
         return listing.alarm()
+                .or(() -> ofStore.get().stream().findFirst())
                 .or(() -> Optional.ofNullable(waiting))
                 .map(alarm -> "this instance " + alarm.message())
                 .orElse("this instance does not have the state of a group yet");

@@ -43,6 +43,9 @@ final class Search {
     /** @param others what the other instances have said */
     record Bootstrap(List<SearchNote> others) implements Decision {}
 
+    /** The record in the store names the group of this snapshot. */
+    record TakenOver(FirstSnapshot first) implements Decision {}
+
     /** {@code own} is what this instance says of itself at the moment. */
     Search(Instance instance, InstanceRecords records, String id, BootstrapRule rule, Supplier<SearchNote> own) {
         this.instance = instance;
@@ -58,11 +61,7 @@ final class Search {
     }
 
     Mono<Decision> run(Questions questions) {
-        return Mono.defer(() -> round(questions)).repeatWhenEmpty(rounds -> rounds.concatMap(round -> pause()));
-    }
-
-    private Mono<Boolean> pause() {
-        return instance.pause(PAUSE).thenReturn(true);
+        return instance.untilEmitted(Mono.defer(() -> round(questions)), PAUSE);
     }
 
     private Mono<Decision> round(Questions questions) {

@@ -1,6 +1,7 @@
 package io.reactorraft.internal.discovery;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.Applied;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftException;
@@ -17,6 +18,7 @@ import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,7 @@ import reactor.core.publisher.Mono;
  * One membership, from a new id to the removal of its directory:
  *
  * <pre>
- *   find the own address ▶ open {@link MemberResources} ▶ {@link Search} ▶ run a member, with a {@link GroupWatch} ▶ end the member ▶ close
+ *   find the own address ▶ open {@link MemberResources} ▶ search by a {@link GroupSource} ▶ run a member ▶ end the member ▶ close
  * </pre>
  *
  * <p><b>Threads.</b> The control queue; {@link #id}, {@link #phase}, {@link #member} and {@link #serving} on any thread.
@@ -54,8 +56,7 @@ final class Tenure<C, R> {
     private final SplittableRandom random;
     private final String id;
     private final Disposable.Swap answering = Disposables.swap();
-    private volatile @Nullable BootstrapRule rule;
-    private @Nullable Search search;
+    private volatile @Nullable GroupSource source;
     private volatile @Nullable MemberResources resources;
     private volatile @Nullable LocalNode<C, R> member;
     private volatile boolean isOver;
@@ -95,28 +96,27 @@ final class Tenure<C, R> {
 
     /** Opens directory and port, as soon as the own address is known. {@code settledNanos}: when the settle time is over. */
     Mono<MemberResources> open(long settledNanos) {
-        rule = new BootstrapRule(settledNanos, instance.settings().settle());
-        Mono<String> address = Mono.fromSupplier(records.listing()::address);
-        Mono<String> lookedUp = records.listing()
-                .lookUp()
-                .doOnNext(list -> records.readiness().cannotTell())
-                .then(address)
-                .switchIfEmpty(Mono.fromRunnable(this::waitsToBeListed));
-        return address.switchIfEmpty(lookedUp.repeatWhenEmpty(rounds ->
-                        rounds.concatMap(round -> instance.pause(Search.PAUSE).thenReturn(round))))
+        GroupSource made = records.source(instance, id, this::note, settledNanos);
+        source = made;
+        return made.ownAddress(owner::started)
                 .flatMap(own -> {
                     MemberResources opened = new MemberResources(instance, id, own);
                     resources = opened;
                     byte[] bootId = new byte[16];
                     random.nextBytes(bootId);
                     return opened.open(ByteString.copyFrom(bootId)).thenReturn(opened);
-                });
+                })
+                .onErrorResume(
+                        error -> isOfThePort(error) && made.givesPortUp(),
+                        taken -> instance.pause(RecordSearch.PAUSE).then(Mono.empty()));
     }
 
-    private void waitsToBeListed() {
-        records.reports().lookedUp(id);
-        records.reports().waits(id, "It waits until the list names an address of this machine.", List.of(), true);
-        owner.started();
+    private GroupSource source() {
+        return Objects.requireNonNull(source);
+    }
+
+    private static boolean isOfThePort(Throwable error) {
+        return error instanceof StartRefusedException refused && refused.kind() == StartRefusedException.Kind.ADDRESS;
     }
 
     /** Completes once the membership is over and the next one may begin. Fails if the node cannot go on. */
@@ -126,15 +126,13 @@ final class Tenure<C, R> {
                     .doOnNext(node -> owner.started())
                     .flatMap(node -> node.closed().then(Mono.<Void>never()));
         }
-        Search rounds = new Search(instance, records, id, Objects.requireNonNull(rule), this::note);
-        search = rounds;
+
         Questions questions = new Questions(instance, opened.services().transport(), this::answer);
         answering.update(questions.open());
         owner.started();
-        return rounds.run(questions)
+        return source().search(questions)
                 .flatMap(decision -> enter(opened, decision))
-                .flatMap(node -> Mono.firstWithSignal(
-                                endOf(node), new GroupWatch(instance, records, node, this::note).run(questions))
+                .flatMap(node -> Mono.firstWithSignal(endOf(node), source().watch(node, questions))
                         .flatMap(farewell -> giveUp(node, farewell)));
     }
 
@@ -149,15 +147,19 @@ final class Tenure<C, R> {
             prepared = save(join.group());
             seeds = join.seeds();
         } else {
-            FirstSnapshot first = new FirstSnapshot(
-                    instance, records.machines().held(), note(), ((Search.Bootstrap) decision).others());
+            FirstSnapshot first = decision instanceof Search.TakenOver taken
+                    ? taken.first()
+                    : new FirstSnapshot(
+                            instance, records.machines().held(), note(), ((Search.Bootstrap) decision).others(), null);
             prepared = first.write(opened.services(), opened.self()).doOnSuccess(done -> bootstrapped(first.origin()));
             seeds = List.of();
         }
         return prepared.publishOn(instance.control()).then(Mono.defer(() -> {
             NodeThreads threads = instance.threads().ofMember(opened.services().transport(), random.nextLong());
-            LocalNode<C, R> node = new LocalNode<>(opened.settings(seeds), opened.services(), machines, threads);
+            LocalNode<C, R> node =
+                    new LocalNode<>(opened.settings(seeds), opened.services(), machines, threads, source().lease());
             member = node;
+            source().made(node);
             owner.made(this, node);
             // If the start fails, closed() tells why.
             return node.start().onErrorComplete().thenReturn(node).publishOn(instance.control());
@@ -166,9 +168,16 @@ final class Tenure<C, R> {
 
     private void bootstrapped(GroupOrigin origin) {
         GroupBegan.Origin state = Memberships.describe(origin, id).origin();
-        instance.count(state == GroupBegan.Origin.EMPTY ? Metric.BOOTSTRAPS_EMPTY : Metric.BOOTSTRAPS_FROM_SURVIVOR);
+        instance.count(
+                switch (state) {
+                    case EMPTY -> Metric.BOOTSTRAPS_EMPTY;
+                    case SURVIVOR -> Metric.BOOTSTRAPS_FROM_SURVIVOR;
+                    case SAVED, SAVED_EARLIER -> Metric.BOOTSTRAPS_FROM_SAVED;
+                });
         if (instance.settings().isStandalone()) {
             LOG.warn("{} is standalone: it leads a group of its own, which begins empty", instance.logPrefix(id));
+        } else if (state == GroupBegan.Origin.SAVED) {
+            LOG.info("{} has bootstrapped a group. Its state is {}", instance.logPrefix(id), state.description());
         } else {
             LOG.warn("{} has bootstrapped a group. Its state is {}", instance.logPrefix(id), state.description());
         }
@@ -177,6 +186,7 @@ final class Tenure<C, R> {
     private Mono<Void> save(GroupOrigin next) {
         return records.machines()
                 .saveUnlessPartOf(next, id)
+                .filter(outcome -> records.store() == null) // a store lets one group run at a time
                 .doOnNext(outcome ->
                         records.reports().twoGroups(id, "This instance has left the older group. " + outcome))
                 .then();
@@ -208,6 +218,7 @@ final class Tenure<C, R> {
                                 + " have returned. If that takes long, take a thread dump.",
                         List.of(),
                         true);
+        source().end();
         node.groupMembers().abandon();
         Mono<Void> signalled = Mono.<Void>empty().hide().subscribeOn(instance.signals());
         GroupOrigin younger = farewell.yieldsTo();
@@ -229,11 +240,22 @@ final class Tenure<C, R> {
 
     /** Stops the member in order, if it still runs, and closes everything. Never fails. */
     Mono<Void> close() {
+        return close(Mono.empty());
+    }
+
+    /** The same when the process stops. The port still answers while the state is saved, so that others wait for it. */
+    Mono<Void> stop() {
+        return close(Mono.defer(() -> source == null ? Mono.<Void>empty() : source().leave(member))
+                .subscribeOn(instance.control()));
+    }
+
+    private Mono<Void> close(Mono<Void> afterTheMember) {
         return Mono.defer(() -> {
             isOver = true;
             LocalNode<C, R> node = member;
             MemberResources opened = resources;
             return (node == null ? Mono.<Void>empty() : node.stop())
+                    .then(afterTheMember)
                     .then(Mono.fromRunnable(answering::dispose))
                     .then(opened == null ? Mono.empty() : opened.close());
         });
@@ -241,11 +263,7 @@ final class Tenure<C, R> {
 
     private SearchNote answer(SearchNote asker) {
         SearchNote own = note();
-        Objects.requireNonNull(rule).asked(own, asker);
-        Objects.requireNonNull(search).askedBy(asker);
-        if (!own.getHasLeader()) {
-            records.waivers().hear(asker);
-        }
+        source().asked(own, asker);
         return own;
     }
 
@@ -272,7 +290,7 @@ final class Tenure<C, R> {
         DiscoveryStatus.Phase phase = phase();
         return switch (phase) {
             case UNLISTED, SETTLING, SEARCHING -> {
-                if (search != null && search.hasDecided()) {
+                if (source().hasDecided()) {
                     yield SearchNote.Phase.JOINS;
                 }
                 if (owner.isLeaving()) {
@@ -287,7 +305,7 @@ final class Tenure<C, R> {
     }
 
     DiscoveryStatus.Phase phase() {
-        BootstrapRule begun = rule;
+        GroupSource begun = source;
         if (isOver) {
             return DiscoveryStatus.Phase.ENDING;
         }
@@ -297,10 +315,21 @@ final class Tenure<C, R> {
         if (begun == null || resources == null) {
             return DiscoveryStatus.Phase.UNLISTED;
         }
-        // The rank may change until the list has settled.
-        return records.listing().hasSettled() && begun.hasSettled(instance.nanoTime())
-                ? DiscoveryStatus.Phase.SEARCHING
-                : DiscoveryStatus.Phase.SETTLING;
+        return begun.hasSettled() ? DiscoveryStatus.Phase.SEARCHING : DiscoveryStatus.Phase.SETTLING;
+    }
+
+    /** As {@code SelfManagedGroup.awaitStored}. Terms rise from group to group, so the term tells the command's group. Any thread. */
+    Mono<Void> awaitStored(Applied<?> command) {
+        return command.term() >= origin().map(GroupOrigin::getFirstTerm).orElse(Long.MAX_VALUE)
+                ? source().awaitStored(command.index())
+                : Mono.error(new RaftException.OutcomeUnknown(
+                        "this instance has left the group before the store had confirmed the command"));
+    }
+
+    /** Of the group that this instance serves. Any thread. */
+    Optional<GroupOrigin> origin() {
+        return Optional.ofNullable(serving())
+                .map(node -> Origins.of(node.applier().view().roster()));
     }
 
     String id() {

@@ -130,6 +130,12 @@ public final class GroupMembers {
             return client.passOn(request.toBuilder().setRelayed(true).build(), limitNanos)
                     .then();
         }
+        if (joins && !mayJoin(request)) {
+            return Mono.error(new RaftException.Overloaded(
+                    "'" + request.getMembers(0).getId() + "' does not know the present secret of the group's record."
+                            + " Only an instance that reads the same store as the leader gets in",
+                    node.config().electionTimeout()));
+        }
         Mono<Void> asked =
                 node.loop().ask((core, sink) -> changes.request(core, request, node.nanoTime() + limitNanos, sink));
         return client.callBack(request)
@@ -138,6 +144,11 @@ public final class GroupMembers {
                         Duration.ofNanos(limitNanos).plus(node.config().electionTimeout()),
                         Mono.error(() -> new RaftException.OutcomeUnknown("the node is stopping, or its loop hangs")),
                         node.threads().timers());
+    }
+
+    private boolean mayJoin(MemberRequest request) {
+        String id = request.getMembers(0).getId();
+        return directory.roster().members().containsKey(id) || node.lease().admits(id, request.getProof());
     }
 
     /** At every tick of this node's leadership. Loop only. */

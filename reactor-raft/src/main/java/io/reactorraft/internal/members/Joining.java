@@ -94,7 +94,14 @@ final class Joining {
     /** Empty: not now. */
     private Mono<Boolean> ask(String seed) {
         Duration limit = settings.config().requestTimeout();
-        return PeerCalls.ask(node, seed, MembershipClient.draft(request, limit))
+        return PeerCalls.ask(
+                        node,
+                        seed,
+                        MembershipClient.draft(
+                                request.toBuilder()
+                                        .setProof(node.lease().proof())
+                                        .build(),
+                                limit))
                 .flatMap(reply -> read(seed, reply))
                 .onErrorResume(error -> !(error instanceof StartRefusedException), error -> notNow(seed, error));
     }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The winner of an election shows CANDIDATE until the first entry of its own term is applied here, and LEADER then: before that it
  * may not have applied everything that earlier leaders acknowledged (§8). A node that leads, follows and leads again between two turns
- * seems not to have changed its role, so terms are compared, too.
+ * seems not to have changed its role, so terms are compared, too. A leader without its group's lease shows CANDIDATE as well.
  *
  * <p><b>Threads.</b> Loop only.
  */
@@ -58,7 +58,9 @@ final class LeadershipWatch implements RunLoop.Turn {
         Role shown = parts.leadership().latest().role();
         boolean hasOtherVote =
                 core.role() == RaftRole.FOLLOWER && parts.configurations().selfIsLearner() != (shown == Role.LEARNER);
-        if (isChanged || hasOtherVote || shown == Role.CANDIDATE) {
+        node.lease().elected(role == RaftRole.LEADER && core.appliedIndex() >= caughtUpAt ? term : 0);
+        boolean hasLostLease = shown == Role.LEADER && !node.lease().holds(term);
+        if (isChanged || hasOtherVote || hasLostLease || shown == Role.CANDIDATE) {
             parts.leadership().show(leadership(core));
         }
         if (isLost) {
@@ -83,7 +85,7 @@ final class LeadershipWatch implements RunLoop.Turn {
 
     private Leadership leadership(RawNode core) {
         Role shown = switch (core.role()) {
-            case LEADER -> core.appliedIndex() >= caughtUpAt ? Role.LEADER : Role.CANDIDATE;
+            case LEADER -> core.appliedIndex() >= caughtUpAt && node.lease().holds(term) ? Role.LEADER : Role.CANDIDATE;
             case CANDIDATE, PRE_CANDIDATE -> Role.CANDIDATE;
             case FOLLOWER -> parts.configurations().selfIsLearner() ? Role.LEARNER : Role.FOLLOWER;
         };

@@ -4,7 +4,9 @@ import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
+import io.reactorraft.Member;
 import io.reactorraft.Membership;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.RaftStatus;
@@ -13,13 +15,20 @@ import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.ErrorWatch;
+import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.members.GroupMembers;
+import io.reactorraft.internal.proposal.PeerCalls;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.proto.ForwardReply;
+import io.reactorraft.proto.ForwardRequest;
+import io.reactorraft.proto.LeaseQuestion;
+import io.reactorraft.proto.LeaseReport;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,7 +49,16 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
     private final ErrorWatch errors = new ErrorWatch();
 
     public LocalNode(NodeSettings settings, NodeServices services, Machines<C, R> machines, NodeThreads threads) {
-        this.node = NodeContext.of(settings, errors.around(services), errors.around(threads));
+        this(settings, services, machines, threads, GroupLease.NONE);
+    }
+
+    public LocalNode(
+            NodeSettings settings,
+            NodeServices services,
+            Machines<C, R> machines,
+            NodeThreads threads,
+            GroupLease lease) {
+        this.node = NodeContext.of(settings, errors.around(services), errors.around(threads), lease);
         this.parts = NodeComponents.of(node, machines);
         this.own = LocalPart.ofApplication(parts);
         errors.tell(node.lifecycle()::fail);
@@ -201,6 +219,26 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
 
     public RaftPart<?, C, R> ownPart() {
         return own;
+    }
+
+    /** The lease was renewed, and requests may wait for it. */
+    public void wake() {
+        node.loop().wake();
+    }
+
+    /** Asks the leader, which is another member. */
+    public Mono<LeaseReport> askLeader(LeaseQuestion question) {
+        Member leader = parts.directory()
+                .find(Objects.requireNonNullElse(parts.leadership().latest().leaderId(), ""));
+        return leader == null || leader.id().equals(id())
+                ? Mono.error(new RaftException.NotLeader("no other member is known to lead", null))
+                : PeerCalls.askLeader(
+                                node,
+                                parts.directory(),
+                                leader,
+                                ForwardRequest.newBuilder().setLease(question),
+                                "ask again")
+                        .map(ForwardReply::getLease);
     }
 
     /** Whether the node stops, or has stopped. */

@@ -48,7 +48,15 @@ final class PeerGate implements Transport.Receiver {
             return; // refused on purpose, and not dropped for want of room
         }
         lostLeader.heard(taken);
-        if (!node.loop().receive(taken)) {
+        if (taken.getType() == MessageType.MSG_READ_INDEX) {
+            node.lease().whenHeld(taken.getFrom(), () -> post(taken));
+        } else {
+            post(taken);
+        }
+    }
+
+    private void post(Message message) {
+        if (!node.loop().receive(message)) {
             node.services().metrics().record(Metric.INBOX_DROPPED, node.groupId(), message.getFrom(), 1);
         }
     }

@@ -52,6 +52,10 @@ final class PeerRequests<R> {
                 answerOf(parts.transfer().begin(request.getTransferTo()).thenReturn(done().build()));
             case MEMBERS -> changeMembers(request.getMembers(), limit);
             case PING -> whoAnswers();
+            case LEASE ->
+                answerOf(node.lease()
+                        .answer(request.getFrom(), request.getLease())
+                        .map(report -> done().setLease(report).build()));
             case CALL_NOT_SET -> ForwardedProposals.rejected("this version does not know the request");
         };
     }

@@ -62,6 +62,8 @@ final class TickWork implements RunLoop.Turn {
         if (parts.leadership().latest().leading()) {
             agreement.tick();
             parts.members().lead(core);
+        } else if (parts.node().lease().isElected()) {
+            parts.members().lead(core); // members still stop, and take over from a leader that cannot reach the store
         }
         parts.snapshots().tick(core);
         parts.proposals().tick();

@@ -151,7 +151,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         if (ended != null) {
             refuseWaiting(ended);
         } else if (core.role() == RaftRole.LEADER) {
-            if (!core.isTransferring()) {
+            if (!core.isTransferring() && node.lease().holds(core.term())) {
                 unpark();
             }
             if (!incoming.isEmpty()) {
@@ -233,6 +233,8 @@ public final class PendingProposals<R> implements RunLoop.Turn {
                 parkOr(proposal, () -> budget.overloaded("the leader still reads its latest snapshot"));
             } else if (core.isTransferring()) {
                 parkOr(proposal, () -> budget.overloaded("the leader still hands its leadership over"));
+            } else if (halt == null && !node.lease().holds(core.term())) {
+                parkOr(proposal, () -> budget.overloaded(node.lease().whyNotHeld()));
             } else if (proposal.markAppended()) {
                 batch.add(proposal);
                 for (Payload draft : proposal.drafts()) {

@@ -3,6 +3,7 @@ package io.reactorraft.internal.read;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Member;
 import io.reactorraft.RaftException;
+import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.ReadState;
 import io.reactorraft.core.StepOutcome;
@@ -157,7 +158,7 @@ public final class PendingReads implements RunLoop.Turn {
         while ((read = incoming.poll()) != null) {
             if (at != null && !read.isPatient()) {
                 read.fail(at.refusal());
-            } else if (leaseTerm > 0 && read.trustsLease()) {
+            } else if (leaseTerm > 0 && read.trustsLease() && node.lease().holds(leaseTerm)) {
                 read.underLease(leaseTerm);
                 underLease.add(read);
             } else {
@@ -177,11 +178,7 @@ public final class PendingReads implements RunLoop.Turn {
             round = null;
         }
         boolean room = applier.readsHeld() < node.config().maxPendingReads();
-        if (round == null
-                && room
-                && !isKeptApart
-                && !waiting.isEmpty()
-                && !core.leaderId().isEmpty()) {
+        if (round == null && room && !isKeptApart && !waiting.isEmpty() && hasServingLeader(core)) {
             ask(core, new ArrayList<>(waiting));
         }
         lease.update(core.term(), core.lease(), core.promiseNanos()); // the turn's heartbeats are about to leave
@@ -202,6 +199,12 @@ public final class PendingReads implements RunLoop.Turn {
         handedOver.removeIf(batch -> batch.index() > committed);
         waiting.forEach(read -> read.fail(keptApart()));
         waiting.removeIf(read -> !read.isPatient()); // the node may yet be elected, or find a leader with its history
+    }
+
+    private boolean hasServingLeader(RawNode core) {
+        return core.role() == RaftRole.LEADER
+                ? node.lease().holds(core.term())
+                : !core.leaderId().isEmpty();
     }
 
     private static RaftException keptApart() {
@@ -292,10 +295,15 @@ public final class PendingReads implements RunLoop.Turn {
                 read.fail(new RaftException.NotLeader(
                         known == null
                                 ? "the read could not be confirmed in time: this node knows no member that leads"
-                                : "no quorum confirmed the read in time",
+                                : whyUnconfirmed(),
                         known));
             }
         }
+    }
+
+    private String whyUnconfirmed() {
+        String lacksLease = node.lease().whyNotHeld();
+        return lacksLease.isEmpty() ? "no quorum confirmed the read in time" : lacksLease;
     }
 
     private static void giveUpIfLate(PendingRead read, long nowNanos) {

@@ -1,5 +1,7 @@
 package io.reactorraft.internal.state;
 
+import io.reactorraft.proto.GroupState;
+import io.reactorraft.proto.Part;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.replicated.SharedSettings;
 import java.util.SortedMap;
@@ -30,4 +32,18 @@ public record AppliedView(
         boolean takesCommands,
         boolean hasCommands,
         long skippedIndex,
-        int openSessions) {}
+        int openSessions) {
+
+    /** What a later group takes over beside the state machines. */
+    public GroupState.Builder withoutMembersAndSessions() {
+        GroupState.Builder group = GroupState.newBuilder()
+                .setTimeMillis(timeMillis)
+                .setSettings(settings.toProto())
+                .setRulesVersion(rulesVersion)
+                .setOwnRulesVersion(rulesVersion)
+                .setTakesCommands(takesCommands);
+        parts.forEach((name, version) ->
+                group.addParts(Part.newBuilder().setName(name).setVersion(version)));
+        return group;
+    }
+}

@@ -27,6 +27,7 @@ public final class PartState {
     private volatile boolean isUsed; // the state machine was given something
     private volatile @Nullable StateMachineUse use;
     private boolean hasCommands;
+    private long commands;
 
     PartState(Machine<?, ?> machine) {
         this.machine = machine;
@@ -121,6 +122,12 @@ public final class PartState {
     void commandComes() {
         isUsed = true;
         hasCommands = true;
+        commands++;
+    }
+
+    /** How many commands this process has applied. Apply thread. */
+    public long commands() {
+        return commands;
     }
 
     void timeSetBack(Instant time) {

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -209,15 +210,31 @@ public final class ReplicatedState {
      * Begins a group with whatever the state machines hold, and captures its first snapshot.
      *
      * @param outline index, term, members and versions of that snapshot
+     * @param begun is given each state machine of the group, before it is captured
      */
-    public Captured beginGroup(SnapshotMetadata outline) {
+    public Captured beginGroup(SnapshotMetadata outline, Consumer<PartState> begun) {
+        adopt(outline);
+        application.begunAnew(runtime.rulesVersion());
+        begun.accept(application);
+        runtime.parts().forEach((name, version) -> {
+            PartState part = machines.part(name, version);
+            part.begunAnew(version);
+            begun.accept(part);
+        });
+        return capture(outline.getGroupId());
+    }
+
+    /** Captures whatever the state machines hold, as the snapshot with this outline. */
+    public Captured captureAs(SnapshotMetadata outline) {
+        adopt(outline);
+        return capture(outline.getGroupId());
+    }
+
+    private void adopt(SnapshotMetadata outline) {
         runtime.restore(outline.getGroup());
         roster = Roster.of(outline.getConfState(), outline.getGroup());
         term = outline.getTerm();
         index = outline.getIndex();
-        application.begunAnew(runtime.rulesVersion());
-        runtime.parts().forEach((name, version) -> machines.part(name, version).begunAnew(version));
-        return capture(outline.getGroupId());
     }
 
     /** What the parts write, in the order of their names. */

@@ -41,6 +41,7 @@ final class Layers {
             "members",
             "bootstrap",
             "node",
+            "store",
             "discovery");
 
     /** The builder makes nodes. BlockHound finds the other class by its released name. */

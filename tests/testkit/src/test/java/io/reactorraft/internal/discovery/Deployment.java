@@ -1,4 +1,5 @@
 package io.reactorraft.internal.discovery;
+import io.reactorraft.spi.GroupStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,6 +67,7 @@ final class Deployment {
     final Map<String, List<String>> savedFiles = new TreeMap<>();
     final Map<Metric, Long> counts = new EnumMap<>(Metric.class);
     int maxVoters = 3;
+@Nullable GroupStore store;
     String clusterId = "test";
     Map<String, String> tags = Map.of();
     ReadinessConfig readiness = ReadinessConfig.DEFAULT;
@@ -101,7 +103,7 @@ final class Deployment {
         }
 
         private InstanceSettings settings(@Nullable String own, @Nullable String listen) {
-            Discovery present = () -> list.addresses();
+            Discovery present = store == null ? () -> list.addresses() : Discovery.inStore(store);
             return new InstanceSettings(
                     clusterId,
                     "default",

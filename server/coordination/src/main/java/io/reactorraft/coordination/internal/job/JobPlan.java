@@ -210,6 +210,9 @@ final class JobPlan {
         long safeFrom =
                 job.maxRepeats() > 0 && moment.untouchedSince.isPresent() ? 0 : moment.untouchedSince.orElse(NEVER);
         long runsFrom = Math.max(safeFrom, Math.max(moment.now - job.latenessMillis(), known.getResumed() + 1));
+        if (first < runsFrom && moment.untouchedSince.orElse(NEVER) < 0) {
+            return due(command, known, moment.now); // no group has run it, so it is skipped or missed
+        }
         if (first < runsFrom) {
             return command.setPass(pass(
                     JobPass.Why.UNKNOWN, span(first, Math.min(moment.now, Math.min(since, runsFrom) - 1))));

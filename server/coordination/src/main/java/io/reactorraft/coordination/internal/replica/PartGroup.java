@@ -4,8 +4,10 @@ import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
+import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.spi.Tracing;
 import java.time.Duration;
@@ -18,18 +20,36 @@ import reactor.util.context.Context;
 
 /** A node of which the coordination is a part. */
 public final class PartGroup implements Group {
+    /** To a job, a group with the claims of all earlier groups is the only one that there ever was. */
+    private static final Duration EVER = Duration.ofDays(365_000);
+
     private static final Context OWN_WRITE = Context.of(Tracing.BEGINS_NO_TRACE, true);
 
     private final RaftNode<?, ?> node;
     private final RaftPart<CoordinationState, Command, Result> part;
     private final RulesGate gate;
+    private final @Nullable SelfManagedGroup store;
 
     /** @throws IllegalArgumentException if the node was built without the coordination */
     public PartGroup(RaftNode<?, ?> node) {
         this.node = node;
         this.part = node.part(CoordinationState.class);
+        this.store =
+                node.selfManaged().filter(group -> group.store().isPresent()).orElse(null);
         this.gate = new RulesGate(
-                command -> part.propose(command).map(Applied::result).contextWrite(OWN_WRITE));
+                command -> applyAndStore(command).map(Applied::result).contextWrite(OWN_WRITE));
+    }
+
+    private Mono<Applied<Result>> applyAndStore(Command command) {
+        Mono<Applied<Result>> applied = part.propose(command);
+        return store != null && mustOutlastTheGroup(command) ? applied.delayUntil(store::awaitStored) : applied;
+    }
+
+    /** The next group must know how long a session lasts, and what became of a job, before anybody relies on it. */
+    private static boolean mustOutlastTheGroup(Command command) {
+        return command.hasOpen()
+                || (command.getJob().getActionCase() != JobCommand.ActionCase.ACTION_NOT_SET
+                        && !command.getJob().hasLook());
     }
 
     @Override
@@ -74,6 +94,7 @@ public final class PartGroup implements Group {
 
     @Override
     public Optional<Duration> onlyGroupFor() {
-        return node.selfManaged().map(group -> group.onlyGroupFor().orElse(Duration.ZERO));
+        return node.selfManaged()
+                .map(group -> group.hasAllClaims() ? EVER : group.onlyGroupFor().orElse(Duration.ZERO));
     }
 }

@@ -5,6 +5,7 @@ import static io.reactorraft.coordination.internal.state.Results.done;
 import static io.reactorraft.coordination.internal.state.Results.refused;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.Claimant;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
@@ -26,6 +27,7 @@ import io.reactorraft.coordination.proto.Result.Reason;
 import io.reactorraft.coordination.store.SortedTree;
 import io.reactorraft.coordination.store.Versioned;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -46,7 +49,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>Whoever changes what a command does adds a version to {@link Rules}.
  */
-public final class CoordinationState implements StateMachine<Command, Result> {
+public final class CoordinationState implements StateMachine<Command, Result>, Claimant {
     private static final Codec<Command> COMMANDS = MessageCodecs.of(Command.parser());
     private static final Codec<Result> RESULTS = MessageCodecs.of(Result.parser());
 
@@ -57,9 +60,11 @@ public final class CoordinationState implements StateMachine<Command, Result> {
     private final LockTable leaderships = new LockTable(true, host);
     private final RequestNumbers requestNumbers = new RequestNumbers(this::names);
     private final JobMemory jobs = new JobMemory(host);
+    private final JobClaims jobClaims = new JobClaims(jobs);
     private final CopyOnWriteArrayList<StateListener> listeners = new CopyOnWriteArrayList<>();
-    private SortedTree entries = SortedTree.empty();
+    private final MapTable map = new MapTable();
     private long lastGrantIndex;
+
     private volatile boolean takesBatches;
 
     /** What the names and the jobs need. */
@@ -177,11 +182,11 @@ public final class CoordinationState implements StateMachine<Command, Result> {
 
     /** The keys and values of all shared maps. Immutable, so it may leave the apply thread. */
     public SortedTree entries() {
-        return entries;
+        return map.entries();
     }
 
     void setEntry(ByteString key, Versioned value) {
-        entries = entries.with(key, value);
+        map.set(key, value);
     }
 
     public long hash() {
@@ -360,32 +365,13 @@ public final class CoordinationState implements StateMachine<Command, Result> {
 
     private Result put(Put put) {
         requireLength("a key, with the prefix of its map,", put.getKey());
-        byte[] key = put.getKeyBytes().toByteArray();
-        Versioned current = entries.get(key);
-        long revision = current == null ? 0 : current.revision();
+        long revision = map.revisionOf(put);
         if (put.hasRevision() && put.getRevision() != revision) {
             return answer(Outcome.CHANGED, revision);
         }
-        if (put.hasValue()) {
-            requireRoomInMap(key, put.getValue());
-            setEntry(put.getKeyBytes(), new Versioned(put.getValue(), host.nextNumber()));
-        } else {
-            entries = entries.without(key);
-            host.nextNumber();
-        }
+        map.apply(put, host::nextNumber);
         listeners.forEach(each -> each.entryChanged(put.getKey()));
         return done(fences.latest());
-    }
-
-    private void requireRoomInMap(byte[] key, ByteString value) {
-        if (value.size() > Limits.MAX_VALUE_BYTES) {
-            throw new RaftException.Rejected(
-                    "the value has " + value.size() + " bytes, and may have " + Limits.MAX_VALUE_BYTES);
-        }
-        if (entries.bytes() + entries.growth(key, value) > Limits.MAX_MAP_BYTES) {
-            throw new RaftException.Rejected(
-                    "the shared map is full: it has " + entries.bytes() + " of " + Limits.MAX_MAP_BYTES + " bytes");
-        }
     }
 
     /**
@@ -404,6 +390,23 @@ public final class CoordinationState implements StateMachine<Command, Result> {
         sessions.clear();
         listeners.forEach(each -> ended.forEach(each::ended));
         changed();
+    }
+
+    /** Only the map is worth saving: sessions and locks end with their group. */
+    @Override
+    public Claims claims() {
+        int longest =
+                sessions.values().stream().mapToInt(OwnerSession::millis).max().orElse(0);
+        boolean isHeld = locks.requests() + leaderships.requests() > 0;
+        return new Claims(jobClaims.byId(), fences.latest(), Duration.ofMillis(longest), isHeld, map.changes());
+    }
+
+    @Override
+    public void resume(@Nullable Map<String, byte[]> stored, long tokenFloor, Instant now) {
+        fences.continueAbove(tokenFloor);
+        if (stored != null) {
+            jobClaims.resume(stored, now.toEpochMilli());
+        }
     }
 
     @Override
@@ -435,7 +438,7 @@ public final class CoordinationState implements StateMachine<Command, Result> {
         leaderships.clear();
         jobs.clear();
         takesBatches = false;
-        entries = SortedTree.empty();
+        map.clear();
     }
 
     /** Whoever chooses discovery accepts that this state is lost with the last instance. */

@@ -62,6 +62,11 @@ public final class FenceCounter {
         leaps = true;
     }
 
+    /** A store knows a bound for the numbers of earlier groups. No leap follows, since it could pass the bound that the store has next. */
+    void continueAbove(long floor) {
+        restore(Math.max(latest + SHORT_LEAP, floor), false);
+    }
+
     public long latest() {
         return latest;
     }

@@ -1,0 +1,55 @@
+package io.reactorraft.internal.context;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.RaftException;
+import io.reactorraft.proto.LeaseQuestion;
+import io.reactorraft.proto.LeaseReport;
+import reactor.core.publisher.Mono;
+
+/**
+ * What a member needs from outside its group in order to lead, if the group meets in a store. The defaults are those of all other groups.
+ *
+ * <p><b>Threads.</b> Any. No method blocks.
+ */
+public interface GroupLease {
+
+    GroupLease NONE = new GroupLease() {};
+
+    /** Whether the leader of this term may take proposals, confirm reads and do leader-only work. */
+    default boolean holds(long term) {
+        return true;
+    }
+
+    /** This member has won that term, and has applied all earlier entries; 0: it does not lead. */
+    default void elected(long term) {}
+
+    /** Whether this member leads, with or without the lease. Only a group with a store tells. */
+    default boolean isElected() {
+        return false;
+    }
+
+    /** Runs a peer's read once the lease holds. The peer's next read replaces it. */
+    default void whenHeld(String peerId, Runnable read) {
+        read.run();
+    }
+
+    /** Why the group does not serve; empty if this member knows of no trouble with the lease. */
+    default String whyNotHeld() {
+        return "";
+    }
+
+    /** What this node shows when it asks to join. */
+    default ByteString proof() {
+        return ByteString.EMPTY;
+    }
+
+    /** Whether a leader may let in the node that shows this proof. */
+    default boolean admits(String id, ByteString proof) {
+        return true;
+    }
+
+    /** Answers another member. */
+    default Mono<LeaseReport> answer(String peerId, LeaseQuestion question) {
+        return Mono.error(RaftException.Rejected.notAppended("this group does not meet in a store"));
+    }
+}

@@ -1,0 +1,231 @@
+package io.reactorraft.internal.discovery;
+
+import io.reactorraft.DiscoveryStatus;
+import io.reactorraft.internal.store.LeaseTimes;
+import io.reactorraft.internal.store.Positions;
+import io.reactorraft.internal.store.Sighting;
+import io.reactorraft.internal.store.StoreAccess;
+import io.reactorraft.internal.store.UnreadableException;
+import io.reactorraft.proto.GroupOrigin;
+import io.reactorraft.proto.SearchNote;
+import io.reactorraft.proto.StatePosition;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * The rounds of an instance that has a store and no group: read the record, ask the recorded members, and then join, take over, or wait.
+ * Only the record decides whether a takeover is safe. The answers decide who keeps the most state.
+ *
+ * <p><b>Threads.</b> The control queue.
+ */
+final class RecordSearch {
+
+    static final Duration PAUSE = Duration.ofMillis(500);
+
+    /** After the lease, an instance leaves the takeover to a living member or a newer state for so long. They may hang, or lack the store. */
+    static final Duration LONGEST_YIELD = Duration.ofSeconds(15);
+
+    /** An answer counts for so long, since a survivor closes its port between two memberships. */
+    private static final Duration MEMORY = Duration.ofSeconds(3);
+
+    /** For members that have not renewed their lease. Most of them are dead, and each round waits for them. */
+    private static final Duration SHORT_PATIENCE = Duration.ofSeconds(1);
+
+    /** Between two tries to load what cannot be used. */
+    private static final Duration UNREADABLE_PAUSE = Duration.ofSeconds(5);
+
+    private final Instance instance;
+    private final InstanceRecords records;
+    private final StoreAccess store;
+    private final String id;
+    private final Supplier<SearchNote> own;
+    private final Takeover takeover;
+    private @Nullable Rival rival;
+    private @Nullable GroupOrigin group;
+    private @Nullable Long firstVersion;
+    private boolean isRefused;
+
+    private record Rival(Answer answer, long nanos) {}
+
+    RecordSearch(Instance instance, InstanceRecords records, StoreAccess store, String id, Supplier<SearchNote> own) {
+        this.instance = instance;
+        this.records = records;
+        this.store = store;
+        this.id = id;
+        this.own = own;
+        this.takeover = new Takeover(instance, records.machines(), store, own);
+    }
+
+    /** The group that this instance enters; null until it has decided. */
+    @Nullable
+    GroupOrigin group() {
+        return group;
+    }
+
+    Mono<Search.Decision> run(Questions questions) {
+        Mono<Search.Decision> round = store.record()
+                .read()
+                .flatMap(seen -> ask(questions, seen).flatMap(answers -> decide(seen, answers)))
+                .doOnSuccess(decision -> store.health().publish(instance.logPrefix(id)))
+                .doOnError(this::failed)
+                .onErrorComplete();
+        return instance.untilEmitted(round, PAUSE).doOnNext(decision -> {
+            group = decision instanceof Search.Join join
+                    ? join.group()
+                    : ((Search.TakenOver) decision).first().origin();
+            store.health().cannotInherit("");
+            records.reports().waitsNoLonger();
+        });
+    }
+
+    /** The store does not answer, or has what this program cannot use. A rollout must not go on with such a program. */
+    void failed(Throwable error) {
+        store.health().failed(error);
+        if (error instanceof UnreadableException) {
+            records.readiness().signOfGroup();
+        } else {
+            records.readiness().cannotTell();
+        }
+        waits("It waits for the store.", List.of());
+        store.health().publish(instance.logPrefix(id));
+    }
+
+    private Mono<List<Answer>> ask(Questions questions, Sighting seen) {
+        List<String> recorded = seen.record().getAddressesList();
+        records.listing().recorded(recorded);
+        List<String> others = records.listing().others(recorded);
+        if (seen.mayServe()) {
+            return questions.askUntil(others, own.get(), Questions.PATIENCE, answer -> leadsTo(seen, answer));
+        }
+        return hasEndedInOrder(seen)
+                ? Mono.just(List.of())
+                : questions.askUntil(others, own.get(), SHORT_PATIENCE, answer -> false);
+    }
+
+    /** Then nobody has a newer state than the store. */
+    private static boolean hasEndedInOrder(Sighting seen) {
+        return seen.record().getLeaseMillis() == 0 && seen.record().getStateIsFinal();
+    }
+
+    private static boolean leadsTo(Sighting seen, Answer answer) {
+        return answer.hasLeader() && seen.record().getOrigin().equals(answer.group());
+    }
+
+    private Mono<Search.Decision> decide(Sighting seen, List<Answer> answers) {
+        if (own.get().getPhase() == SearchNote.Phase.ENDS) {
+            return Mono.empty();
+        }
+        List<String> seeds = answers.stream()
+                .filter(each -> leadsTo(seen, each))
+                .map(Answer::address)
+                .toList();
+        if (!seeds.isEmpty() && seen.mayServe()) {
+            records.readiness().signOfGroup();
+            return Mono.just(new Search.Join(seen.record().getOrigin(), seeds));
+        }
+        Answer better = betterThanThis(seen, answers);
+        boolean yields =
+                better != null && seen.unrenewedFor().compareTo(seen.lasts().plus(LONGEST_YIELD)) < 0;
+        if (seen.isUnusedBy(id) || (seen.hasExpired() && !yields)) {
+            return takeover.attempt(seen, answers)
+                    .onErrorResume(UnreadableException.class, error -> refuse(seen, error));
+        }
+        report(seen, answers, better);
+        return Mono.empty();
+    }
+
+    /** A newer group may have removed the pieces meanwhile, which is no damage. */
+    private Mono<Search.Decision> refuse(Sighting seen, UnreadableException error) {
+        return store.record()
+                .read()
+                .filter(now -> now.version() == seen.version())
+                .flatMap(same -> {
+                    isRefused = true;
+                    store.health().cannotInherit(String.valueOf(error.getMessage()));
+                    store.health().publish(instance.logPrefix(id));
+                    waits("It cannot use what the store has.", List.of());
+                    return instance.pause(UNREADABLE_PAUSE).then(Mono.empty());
+                });
+    }
+
+    private @Nullable Answer betterThanThis(Sighting seen, List<Answer> answers) {
+        answers.stream()
+                .filter(each -> isBetter(seen, each))
+                .findFirst()
+                .ifPresent(each -> rival = new Rival(each, instance.nanoTime()));
+        Rival latest = rival;
+        boolean counts =
+                latest != null && instance.nanoTime() - latest.nanos() < MEMORY.toNanos() && !hasEndedInOrder(seen);
+        return counts && latest != null && answers.stream().noneMatch(each -> hasCaughtUpWith(seen, each, latest))
+                ? latest.answer()
+                : null;
+    }
+
+    private boolean hasCaughtUpWith(Sighting seen, Answer answer, Rival latest) {
+        return answer.address().equals(latest.answer().address()) && answer.note() != null && !isBetter(seen, answer);
+    }
+
+    /** A member tells its rank only once it has given its group up. */
+    private boolean isBetter(Sighting seen, Answer answer) {
+        SearchNote note = answer.note();
+        if (note == null) {
+            return false;
+        }
+        if (!answer.is(SearchNote.Phase.SEARCHES)) {
+            return answer.group() == null || seen.record().getOrigin().equals(answer.group());
+        }
+        StatePosition other =
+                Positions.of(note.getRank().getFirstTerm(), note.getRank().getIndex());
+        return Positions.isNewer(other, Positions.of(records.machines().held()))
+                && Positions.isNewer(other, seen.record().getState().getPosition());
+    }
+
+    private void report(Sighting seen, List<Answer> answers, @Nullable Answer better) {
+        boolean isFresh = seen.mayServe() && seen.unrenewedFor().compareTo(LeaseTimes.OVERDUE) < 0;
+        if (isFresh || isRefused || answers.stream().anyMatch(each -> leadsTo(seen, each))) {
+            records.readiness().signOfGroup();
+        } else {
+            records.readiness().noLeader(true, List.of());
+        }
+        if (firstVersion == null) {
+            firstVersion = seen.version();
+        }
+        if (isFresh && firstVersion != seen.version()) {
+            waits(
+                    "A group renews its lease in the store, and this instance is not ready until it has joined.",
+                    answers.stream()
+                            .filter(each -> each.note() == null)
+                            .map(RecordSearch::unreached)
+                            .toList());
+        } else if (better != null && seen.hasExpired()) {
+            waits(
+                    "The lease has run out. For up to " + LONGEST_YIELD.toSeconds() + " s it leaves the next group to "
+                            + better.address() + ", which may have a newer state.",
+                    List.of());
+        } else {
+            waits(
+                    "It begins a group if nobody renews the lease in the store for "
+                            + seen.lasts().toSeconds()
+                            + " s, since work of the last group may run for so long. No action is needed.",
+                    List.of());
+        }
+    }
+
+    private static DiscoveryStatus.Wait unreached(Answer answer) {
+        return new DiscoveryStatus.Wait(
+                answer.address(),
+                "The member at " + answer.address()
+                        + (answer.refusesHandshake()
+                                ? " refuses the handshake (" + answer.failure()
+                                        + "). Give all instances TLS settings that fit."
+                                : " does not answer (" + answer.failure()
+                                        + "). All instances must reach each other at their addresses."));
+    }
+
+    private void waits(String why, List<DiscoveryStatus.Wait> addresses) {
+        records.reports().waits(id, why, addresses, true);
+    }
+}

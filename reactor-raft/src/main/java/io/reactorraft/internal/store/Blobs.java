@@ -1,0 +1,112 @@
+package io.reactorraft.internal.store;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.proto.BlobName;
+import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.proto.StatePosition;
+import io.reactorraft.spi.GroupStore;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Bytes that are too many for the group's record. They get records of their own, which never change, and count only once the group's
+ * record names them. So a write that lands late harms nothing.
+ *
+ * <p><b>Threads.</b> The control queue.
+ */
+final class Blobs {
+
+    static final String STATE = "state-";
+    static final String CLAIMS = "claims-";
+    static final int PIECE_BYTES = GroupStore.MAX_VALUE_BYTES - Envelope.HEAD_BYTES;
+
+    private static final Pattern NAME = Pattern.compile("(state-|claims-)([0-9]{1,18})-([0-9]{1,18})-.*");
+
+    private final StoreCalls calls;
+    private final ArrayDeque<String> abandoned = new ArrayDeque<>();
+    private long written;
+
+    Blobs(StoreCalls calls) {
+        this.calls = calls;
+    }
+
+    static String recordOf(String kind, BlobName name, int piece) {
+        return kind + name.getPosition().getFirstTerm() + "-"
+                + name.getPosition().getIndex() + "-" + name.getWriter() + "-" + piece;
+    }
+
+    /** First removes what a failed write has left, so that a store in trouble does not fill up. */
+    Mono<BlobName> write(String kind, StatePosition position, String memberId, ByteString bytes) {
+        return removeAbandoned().then(Mono.defer(() -> {
+            BlobName name = BlobName.newBuilder()
+                    .setPosition(position)
+                    .setWriter(memberId + "." + ++written)
+                    .setPieces((bytes.size() + PIECE_BYTES - 1) / PIECE_BYTES)
+                    .setBytes(bytes.size())
+                    .setTimeMillis(calls.context().millis())
+                    .build();
+            List<String> begun = new ArrayList<>();
+            return Flux.range(0, name.getPieces())
+                    .concatMap(piece -> {
+                        String record = recordOf(kind, name, piece);
+                        begun.add(record);
+                        int from = piece * PIECE_BYTES;
+                        // Nobody else uses the name. So the record exists already only if the store has repeated this
+                        // very call.
+                        return calls.replace(
+                                record,
+                                GroupStore.ABSENT,
+                                1,
+                                bytes.substring(from, Math.min(bytes.size(), from + PIECE_BYTES)));
+                    })
+                    .doOnError(error -> abandoned.addAll(begun))
+                    .then(Mono.just(name));
+        }));
+    }
+
+    private Mono<Void> removeAbandoned() {
+        return Flux.defer(() -> Flux.fromIterable(List.copyOf(abandoned)))
+                .concatMap(record -> calls.remove(record).doOnSuccess(done -> abandoned.remove(record)))
+                .then();
+    }
+
+    /** Empty if all pieces are gone. */
+    Mono<ByteString> read(String kind, BlobName name) {
+        return Flux.range(0, name.getPieces())
+                .map(piece -> recordOf(kind, name, piece))
+                .concatMap(record -> calls.read(record).map(row -> Envelope.open(record, row.value())))
+                .reduce(ByteString::concat)
+                .doOnNext(bytes -> {
+                    if (bytes.size() != name.getBytes()) {
+                        throw UnreadableException.damaged(
+                                recordOf(kind, name, 0),
+                                "with its further pieces it has " + bytes.size() + " of " + name.getBytes() + " bytes");
+                    }
+                });
+    }
+
+    /** Removes what is older than that which this record names. No later record names an older one. Never fails: the next sweep makes up for it. */
+    Mono<Void> sweep(GroupRecord record) {
+        StatePosition claims = record.hasClaimsBase()
+                ? record.getClaimsBase().getPosition()
+                : record.getClaims().getPosition();
+        return calls.names()
+                .flatMapIterable(names -> names)
+                .filter(each ->
+                        isOlder(each, each.startsWith(STATE) ? record.getState().getPosition() : claims))
+                .concatMap(calls::remove)
+                .onErrorComplete()
+                .then();
+    }
+
+    private static boolean isOlder(String record, StatePosition named) {
+        Matcher name = NAME.matcher(record);
+        return name.matches()
+                && Positions.isNewer(named, Positions.of(Long.parseLong(name.group(2)), Long.parseLong(name.group(3))));
+    }
+}

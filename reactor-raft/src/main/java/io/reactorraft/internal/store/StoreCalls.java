@@ -1,0 +1,49 @@
+package io.reactorraft.internal.store;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.spi.GroupStore;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.RaftSchedulers;
+import java.util.List;
+import java.util.function.Supplier;
+import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+
+/** The records of one group. Each call has a time limit, is measured, and signals on the control queue. */
+record StoreCalls(StoreContext context, GroupStore store, String group) {
+
+    Mono<GroupStore.Versioned> read(String name) {
+        return call(() -> store.read(group, name));
+    }
+
+    Mono<Boolean> replace(String name, long expected, long version, ByteString body) {
+        return call(() -> store.replace(
+                        group, name, expected, new GroupStore.Versioned(version, Envelope.seal(name, body)))
+                .single());
+    }
+
+    Mono<List<String>> names() {
+        return call(() -> store.names(group).collectSortedList());
+    }
+
+    Mono<Void> remove(String name) {
+        return call(() -> store.remove(group, name));
+    }
+
+    Mono<String> host() {
+        return call(store::host);
+    }
+
+    private <T> Mono<T> call(Supplier<Mono<T>> request) {
+        return Mono.defer(() -> {
+            long began = context.nanoTime();
+            Mono<T> answer = Mono.defer(request)
+                    .contextWrite(callers -> Context.empty()) // it may hold a transaction or a tenant
+                    .subscribeOn(RaftSchedulers.offTimers())
+                    .cancelOn(RaftSchedulers.offTimers());
+            return context.within(GroupStore.PATIENCE, answer)
+                    .doOnSuccess(done -> context.record(Metric.STORE_CALL_DURATION, context.nanoTime() - began))
+                    .doOnError(error -> context.record(Metric.STORE_CALL_FAILURES, 1));
+        });
+    }
+}
