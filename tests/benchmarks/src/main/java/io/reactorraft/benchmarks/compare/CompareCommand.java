@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures Reactor Raft beside other systems, or beside another build.",
             "",
-            "All contenders run at once, with three members each. Only one has load at a time. Each ratio is the median of neighbouring "
+            "All contenders run at once, with three members or one database each. Only one has load at a time. Each ratio is the median of neighbouring "
                     + "turns, with the range of the middle three fifths. Build the other systems with 'mvn -Dquick -Ppeers package'.",
             ""
         })

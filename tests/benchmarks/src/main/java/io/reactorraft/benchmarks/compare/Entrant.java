@@ -1,6 +1,7 @@
 package io.reactorraft.benchmarks.compare;
 
 import io.reactorraft.benchmarks.load.Contender;
+import io.reactorraft.benchmarks.load.Place;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -9,22 +10,32 @@ import org.jspecify.annotations.Nullable;
  * A system in a comparison.
  *
  * @param contender the name of its {@link Contender} class
+ * @param members {@link Place#MEMBERS}, or 1 for a database
  * @param clients the processes beside the members that bear the load; 0 if members bear it
  * @param build the jar of another build of ours, or null
  */
 record Entrant(
         String name,
         String contender,
+        int members,
         int clients,
         @Nullable String build) {
     private static final String PEERS = "io.reactorraft.peers.";
 
     static Entrant ours(String name, Class<? extends Contender> contender) {
-        return new Entrant(name, contender.getName(), 0, null);
+        return ours(name, contender, 0);
+    }
+
+    static Entrant ours(String name, Class<? extends Contender> contender, int clients) {
+        return new Entrant(name, contender.getName(), Place.MEMBERS, clients, null);
     }
 
     static Entrant peer(String name, String contender, int clients) {
-        return new Entrant(name, PEERS + contender, clients, null);
+        return new Entrant(name, PEERS + contender, Place.MEMBERS, clients, null);
+    }
+
+    Entrant withOneServer() {
+        return new Entrant(name, contender, 1, clients, build);
     }
 
     boolean isPeer() {
@@ -33,7 +44,7 @@ record Entrant(
 
     /** The same system, from another build's {@code benchmarks.jar}. */
     Entrant from(String jar) {
-        return new Entrant(name + "@" + Path.of(jar).getFileName(), contender, clients, jar);
+        return new Entrant(name + "@" + Path.of(jar).getFileName(), contender, members, clients, jar);
     }
 
     String classPath(Path peers) {

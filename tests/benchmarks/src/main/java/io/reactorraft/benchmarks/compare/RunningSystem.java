@@ -13,6 +13,9 @@ import io.reactorraft.benchmarks.processes.NodeProcess;
 import io.reactorraft.benchmarks.processes.RunDirectory;
 import io.reactorraft.benchmarks.processes.RunScope;
 import io.reactorraft.testkit.FreePorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +42,9 @@ final class RunningSystem {
         this.folder = directory.path();
         List<Integer> ports = FreePorts.find(Place.MEMBERS * Place.PORTS_A_MEMBER);
         for (int index = 0; index < Place.MEMBERS + entrant.clients(); index++) {
+            if (index >= entrant.members() && index < Place.MEMBERS) {
+                continue;
+            }
             List<String> command = new ArrayList<>(java);
             command.addAll(List.of(
                     ContenderMain.class.getName(), entrant.contender(), Integer.toString(index), folder.toString()));
@@ -67,6 +73,10 @@ final class RunningSystem {
     /** One turn; empty if the system lacks this kind of load. */
     Optional<ResultLine> turn(Load load, Duration window) throws InterruptedException {
         List<NodeProcess> users = users(load).subList(0, load.processes());
+        for (NodeProcess user : users) {
+            user.send("role"); // a client answers once its server has started
+            await(user, "role", Duration.ZERO);
+        }
         LevelMeasurement measurement = new LevelMeasurement(
                 new LinuxAccounts(),
                 processes.stream().flatMap(RunningSystem::pids).toList(),
@@ -104,7 +114,7 @@ final class RunningSystem {
     }
 
     private List<NodeProcess> clients() {
-        return processes.subList(Place.MEMBERS, processes.size());
+        return processes.subList(entrant.members(), processes.size());
     }
 
     private NodeProcess leader() throws InterruptedException {
@@ -132,8 +142,21 @@ final class RunningSystem {
 
     /** A process that only starts a server belongs to the benchmark, so the server counts in its place. */
     private static Stream<Long> pids(NodeProcess process) {
-        List<Long> servers = servers(process).map(ProcessHandle::pid).toList();
+        List<Long> servers = servers(process)
+                .filter(RunningSystem::lasts)
+                .map(ProcessHandle::pid)
+                .toList();
         return servers.isEmpty() ? Stream.of(process.pid()) : servers.stream();
+    }
+
+    /** PostgreSQL's vacuum workers may end within a turn, so their CPU time counts as foreign. */
+    private static boolean lasts(ProcessHandle server) {
+        try {
+            return !Files.readString(Path.of("/proc/" + server.pid() + "/cmdline"), StandardCharsets.ISO_8859_1)
+                    .contains("autovacuum worker");
+        } catch (IOException ended) {
+            return false;
+        }
     }
 
     private static Stream<ProcessHandle> servers(NodeProcess process) {

@@ -17,14 +17,15 @@ enum Subject {
     LOCKS(
             "lock-1,lock-64,handover-8",
             Entrant.ours("reactor-raft", RaftLocks.class),
-            new Entrant("reactor-raft-client", RaftClientLocks.class.getName(), 2, null),
+            Entrant.ours("reactor-raft-client", RaftClientLocks.class, 2),
             Entrant.peer("curator", "CuratorLocks", 2),
             Entrant.ours("reactor-raft-unsynced", RaftLocks.Unsynced.class),
-            Entrant.peer("hazelcast", "HazelcastLocks", 0)),
+            Entrant.peer("hazelcast", "HazelcastLocks", 0),
+            Entrant.peer("spring-jdbc", "JdbcLocks", 2).withOneServer()),
     /** Keys that one client writes and reads at three servers. */
     CLIENTS(
             "write-1,write-64,read-64",
-            new Entrant("reactor-raft", RaftClientKeys.class.getName(), 1, null),
+            Entrant.ours("reactor-raft", RaftClientKeys.class, 1),
             Entrant.peer("etcd", "EtcdKeys", 1)),
     /** The first locks of new JVMs without flags. Each turn starts new processes. */
     COLD("paced-1", Entrant.ours("reactor-raft", RaftLocks.class), Entrant.peer("curator", "CuratorLocks", 1));

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.Lock;
  */
 public interface Contender {
 
-    /** Whether this process leads its group. It is asked only of a system without clients. */
+    /** Whether this process leads its group. The answer counts only in a system without clients. */
     default boolean leads() throws Exception {
         return false;
     }
