@@ -37,6 +37,11 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
+    <!-- Brings no database library. -->
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-sql</artifactId>
+    </dependency>
     <!-- Does nothing unless the application has Micrometer, which the actuator brings. -->
     <dependency>
       <groupId>io.reactorraft</groupId>

@@ -28,8 +28,8 @@ record PackageOrder(String top, List<String> packages, String wiring) {
             of(
                     "spring.boot",
                     "internal.runs internal.schedules API internal.form internal.host internal.leader internal.jobs"
-                            + " internal.placement internal.lifecycle internal.discovery internal.node internal.client"
-                            + " internal.locks internal.integration internal.shedlock internal.monitoring"
+                            + " internal.placement internal.lifecycle internal.database internal.discovery internal.node"
+                            + " internal.client internal.locks internal.integration internal.shedlock internal.monitoring"
                             + " internal.diagnostics",
                     ".*AutoConfiguration|.*Beans|FrozenChoices.*|ActuatorProcedures|RaftLockProvider"),
             of(

@@ -30,7 +30,7 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
     /** What the properties choose now. */
     static FrozenChoices of(ConfigurableListableBeanFactory beans) {
         Environment environment =
-                beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class);
+                environmentOf(beans);
         Form form = Form.of(environment, beans);
         boolean hasBundle =
                 !environment.getProperty(BundleManagers.BUNDLE, "false").equalsIgnoreCase("false");
@@ -47,24 +47,28 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
             return;
         }
         if (now.form != form && (now.form == Form.FIXED || now.form == Form.SERVERS || form == Form.SERVERS)) {
-            throw refusal(propertyOf(now.form), "for another form of the group");
+            throw refusal(propertyOf(now.form, beans), "for another form of the group");
         }
         if (now.form == Form.FIXED && now.hasBundle != hasBundle) {
             throw refusal(BundleManagers.BUNDLE, hasBundle ? "with TLS" : "without TLS");
         }
         if (now.remembersJobs != remembersJobs) {
             beans.addBeanPostProcessor(new NoJobs(refusal(
-                    form == Form.FIXED && now.form != form ? propertyOf(now.form) : Form.MEMORY_PROPERTY,
+                    form == Form.FIXED && now.form != form ? propertyOf(now.form, beans) : Form.MEMORY_PROPERTY,
                     remembersJobs
                             ? "with the memory of jobs"
                             : "without the memory of jobs, so a firing could be lost or run twice")));
         }
     }
 
-    private static String propertyOf(Form form) {
+    private static Environment environmentOf(ConfigurableListableBeanFactory beans) {
+        return beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class);
+    }
+
+    private static String propertyOf(Form form, ConfigurableListableBeanFactory beans) {
         return switch (form) {
             case FIXED -> "reactor-raft.members";
-            case DISCOVERY -> Form.DISCOVERY_PROPERTY;
+            case DISCOVERY -> Form.hasDatabase(environmentOf(beans)) ? Form.DATABASE_PROPERTY : Form.DISCOVERY_PROPERTY;
             case STANDALONE -> Form.STANDALONE_PROPERTY;
             case SERVERS -> Form.SERVERS_PROPERTY;
         };

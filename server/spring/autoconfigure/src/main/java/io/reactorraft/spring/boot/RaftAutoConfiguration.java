@@ -1,5 +1,10 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.spring.boot.internal.database.ApplicationStore;
+import io.reactorraft.spring.boot.internal.database.DatabaseProperties;
+import io.reactorraft.spring.boot.internal.database.Migrations;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.annotation.Lazy;
 import io.reactorraft.Discovery;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
@@ -45,7 +50,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @Conditional({OnRaftEnabled.class, OnForm.Node.class})
 @Import(ApplicationBeans.class)
-@EnableConfigurationProperties(DiscoveryProperties.class)
+@EnableConfigurationProperties({DiscoveryProperties.class, DatabaseProperties.class})
 public class RaftAutoConfiguration {
 
     /** Knows the types of the node's commands and results, so that {@code RaftNode<Long, Long>} can be injected. */
@@ -79,9 +84,24 @@ public class RaftAutoConfiguration {
     }
 
     private static RaftNodeBuilder<?, ?> discovered(
-            BeanFactory beans, Environment environment, ObjectProvider<StateMachine<?, ?>> stateMachine) {
-        return new DiscoveredNode(beans.getBean(DiscoveryProperties.class), environment)
-                .builder(beans.getBeanProvider(Discovery.class).getIfAvailable(), stateMachine.getIfAvailable());
+            ConfigurableListableBeanFactory beans, Environment environment, ObjectProvider<StateMachine<?, ?>> stateMachine) {
+        for (String own : beans.getBeanNamesForType(Discovery.class, false, false)) {
+            beans.registerDependentBean(own, NodeTypes.NODE); // it may have a store, which the node needs to its end
+        }
+        return new DiscoveredNode(beans, environment).builder(stateMachine.getIfAvailable());
+    }
+
+    @Bean(ApplicationStore.BEAN)
+    ApplicationStore raftApplicationStore(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new ApplicationStore(beans, environment);
+    }
+
+    /** An application on Spring Boot 4 that lacks the last annotation has no migrations either. */
+    @Bean(Migrations.BEAN)
+    @Lazy
+    @DependsOnDatabaseInitialization
+    Migrations raftMigrations() {
+        return new Migrations();
     }
 
     @Bean
@@ -90,8 +110,8 @@ public class RaftAutoConfiguration {
     }
 
     @Bean
-    EarlyStart raftEarlyStart(ObjectProvider<NodeRunner> runner) {
-        return new EarlyStart(runner::getObject);
+    EarlyStart raftEarlyStart(ObjectProvider<NodeRunner> runner, ApplicationStore store) {
+        return new EarlyStart(runner::getObject, store::prepare);
     }
 
     @Bean

@@ -1,5 +1,8 @@
 package io.reactorraft.spring.boot;
 
+import io.reactorraft.spring.boot.internal.form.Form;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
@@ -37,6 +40,8 @@ import org.springframework.util.StringUtils;
  * granted.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftLockProvider.class);
+
     /** The default of Spring Boot. */
     private static final Duration SHUTDOWN_PHASE = Duration.ofSeconds(30);
 
@@ -56,6 +61,12 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
                     .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
                     .orElse(SHUTDOWN_PHASE);
             shutdown.beforeNodeStops(() -> locks.drain(limit));
+        }
+        if (Form.hasDatabase(context.getEnvironment())
+                && Form.of(context.getEnvironment(), context.getBeanFactory()) == Form.DISCOVERY) {
+            LOG.warn(
+                    "ShedLock keeps its locks in the group's map, and a crash may take the map's last writes. A job may then run twice."
+                            + " Keep ShedLock's own table and LockProvider, or replace @SchedulerLock with @LeaderOnly");
         }
         if (locks.hasSavedUnlocks()) { // other instances wait for these unlocks, also if no job is due here
             context.addApplicationListener(new Resumption());

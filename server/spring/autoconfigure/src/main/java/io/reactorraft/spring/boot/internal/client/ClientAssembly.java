@@ -70,8 +70,9 @@ public final class ClientAssembly {
     private void refuseNodeProperties() {
         List<String> wrong = Stream.concat(
                         Exclusions.OF_FIXED_MEMBERS.stream(),
-                        Stream.of(Form.DISCOVERY_PROPERTY, "reactor-raft.data-dir"))
+                        Stream.of(Form.DISCOVERY_PROPERTY, Form.DATABASE_PROPERTY, "reactor-raft.data-dir"))
                 .filter(property -> Exclusions.isSet(environment, property))
+                .filter(property -> !property.equals(Form.DATABASE_PROPERTY) || Form.hasDatabase(environment))
                 .toList();
         if (!wrong.isEmpty()) {
             throw InvalidRaftPropertyException.of(

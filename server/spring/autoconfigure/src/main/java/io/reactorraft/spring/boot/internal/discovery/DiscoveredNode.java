@@ -1,5 +1,10 @@
 package io.reactorraft.spring.boot.internal.discovery;
 
+import io.reactorraft.StoreDiscovery;
+import io.reactorraft.spring.boot.internal.database.ApplicationStore;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.util.ClassUtils;
 import io.reactorraft.Discovery;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
@@ -29,19 +34,28 @@ public final class DiscoveredNode {
 
     private final DiscoveryProperties properties;
     private final Environment environment;
+    private final ListableBeanFactory beans;
 
-    public DiscoveredNode(DiscoveryProperties properties, Environment environment) {
-        this.properties = properties;
+    public DiscoveredNode(ListableBeanFactory beans, Environment environment) {
+        this.beans = beans;
+        this.properties = beans.getBean(DiscoveryProperties.class);
         this.environment = environment;
     }
 
-    /** Takes the application's own discovery if there is one, and DNS otherwise. */
-    public RaftNodeBuilder<?, ?> builder(@Nullable Discovery own, @Nullable StateMachine<?, ?> stateMachine) {
-        refuseFixedMembers(own == null ? Form.DISCOVERY_PROPERTY : "the bean of type Discovery");
-        Discovery discovery = withReadiness(own == null ? dns() : own);
+    /** Takes the database, the application's own discovery, or DNS. */
+    public RaftNodeBuilder<?, ?> builder(@Nullable StateMachine<?, ?> stateMachine) {
+        Discovery discovery = withReadiness(chosen());
         RaftNodeBuilder<?, ?> builder =
                 stateMachine == null ? RaftNode.builder(discovery) : RaftNode.builder(discovery, stateMachine);
-        set("settle", () -> builder.settle(properties.settle()));
+        boolean hasStore = discovery instanceof StoreDiscovery;
+        if (!hasStore) {
+            set("settle", () -> builder.settle(properties.settle()));
+        } else if (Exclusions.isSet(environment, PREFIX + "settle")) {
+            throw InvalidRaftPropertyException.of(
+                    PREFIX + "settle",
+                    "is for discovery by a list, and a group that meets in the database has no settle time",
+                    "Remove " + PREFIX + "settle.");
+        }
         set("voters", () -> builder.maxVoters(properties.voters()));
         String zone = properties.zone();
         if (zone != null && !zone.isBlank()) {
@@ -57,11 +71,46 @@ public final class DiscoveredNode {
         if (StringUtils.hasText(application) && !Exclusions.isSet(environment, "reactor-raft.cluster-id")) {
             builder.tag(Discovery.APPLICATION_TAG, application.strip());
         }
+        if (hasStore && !StringUtils.hasText(application) && !Exclusions.isSet(environment, "reactor-raft.cluster-id")) {
+            tagUnnamed(builder);
+        }
         if (Exclusions.isSet(environment, "reactor-raft.data-dir")) {
             LOG.warn(
-                    "With discovery, reactor-raft.data-dir holds temporary directories only. No state outlives the last instance");
+                    "With discovery, reactor-raft.data-dir holds temporary directories only. {}",
+                    hasStore ? "The state is saved in the database" : "No state outlives the last instance");
         }
         return builder;
+    }
+
+    /** The main class only raises an alarm. As the cluster id, it would split the group in the rollout that renames the class. */
+    private void tagUnnamed(RaftNodeBuilder<?, ?> builder) {
+        LOG.warn(
+                "Neither spring.application.name nor reactor-raft.cluster-id is set, so all unnamed applications in this database form one"
+                        + " group. Set one of the two. If instances run already, stop them all for that change");
+        Stream.of(beans.getBeanNamesForAnnotation(SpringBootConfiguration.class))
+                .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
+                .findFirst()
+                .ifPresent(main -> builder.tag(Discovery.APPLICATION_TAG, ClassUtils.getUserClass(main).getName()));
+    }
+
+    private Discovery chosen() {
+        Discovery own = beans.getBeanProvider(Discovery.class).getIfAvailable();
+        String other = own == null ? Form.DISCOVERY_PROPERTY : "the bean of type Discovery";
+        if (!Form.hasDatabase(environment)) {
+            refuseFixedMembers(other);
+            return own == null ? dns() : own;
+        }
+        refuseFixedMembers(Form.DATABASE_PROPERTY);
+        if (own != null || Exclusions.isSet(environment, Form.DISCOVERY_PROPERTY)) {
+            throw InvalidRaftPropertyException.of(
+                    Form.DATABASE_PROPERTY,
+                    "is true, but " + other + " chooses another discovery",
+                    "Remove one of the two. Stop all instances before you change between them.");
+        }
+        StoreDiscovery discovery = Discovery.inStore(beans.getBean(ApplicationStore.class).make());
+        return Exclusions.isSet(environment, PREFIX + "port")
+                ? set("port", () -> discovery.withPort(properties.port()))
+                : discovery;
     }
 
     /** What no property changes stays as the discovery has it. */

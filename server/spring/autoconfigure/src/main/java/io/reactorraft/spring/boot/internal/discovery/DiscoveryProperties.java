@@ -12,9 +12,9 @@ import org.springframework.context.annotation.Lazy;
  * How instances without ids and volumes find each other.
  *
  * @param name DNS name that lists the addresses of all running instances, ready or not. A bean of type Discovery replaces it.
- * @param port Port of each instance for its peers.
+ * @param port Port of each instance for its peers. With the database, an instance takes a free port if this is unset and 7001 is taken.
  * @param settle How long an instance waits before it may bootstrap a group: the age of the oldest possible list, plus 5 s. Below 30 s
- *     only for development.
+ *     only for development. Not with the database.
  * @param earlyReadiness Whether an instance is ready after 5 s if each listed address knows no leader or refuses the connection. The first
  *     rollout needs that.
  * @param patience How long an instance stays unready while it cannot rule out that a group runs. Twelve times settle unless set.

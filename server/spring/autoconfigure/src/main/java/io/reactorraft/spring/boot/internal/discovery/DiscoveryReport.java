@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot.internal.discovery;
 
+import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.StoreStatus;
 import io.reactorraft.Alarm;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.GroupBegan;
@@ -11,14 +13,15 @@ import java.util.stream.Collectors;
 
 /** What health and the actuator say of a group that looks after itself. */
 public final class DiscoveryReport {
-    /** The alarms that name an address and say what to do. */
+    /** The alarms that name the cause and say what to do. */
     private static final Set<Alarm.Kind> WAITS =
-            Set.of(Alarm.Kind.NOT_LISTED, Alarm.Kind.NOT_FOUNDED, Alarm.Kind.NO_MAJORITY);
+            Set.of(Alarm.Kind.NOT_LISTED, Alarm.Kind.NOT_FOUNDED, Alarm.Kind.NO_MAJORITY, Alarm.Kind.NO_LEASE, Alarm.Kind.STORE_UNREADABLE);
 
     private DiscoveryReport() {}
 
     /** Plain maps and lists, which every JSON mapper can write. */
-    public static Map<String, Object> document(DiscoveryStatus status) {
+    public static Map<String, Object> document(SelfManagedGroup managed) {
+        DiscoveryStatus status = managed.status();
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("phase", status.phase().name());
         if (status.address() != null) {
@@ -35,6 +38,18 @@ public final class DiscoveryReport {
             document.put("bootstrap", document(group));
         }
         document.put("savedStates", status.savedStates());
+        managed.store().ifPresent(store -> document.put("store", document(store)));
+        return document;
+    }
+
+    private static Map<String, Object> document(StoreStatus store) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("hasLease", store.hasLease());
+        if (store.savedAt() != null) {
+            document.put("savedAt", store.savedAt().toString());
+        }
+        document.put("savedBytes", store.savedBytes());
+        document.put("unsavedSeconds", store.unsavedFor().toSeconds());
         return document;
     }
 
@@ -48,7 +63,8 @@ public final class DiscoveryReport {
     }
 
     /** Why this instance knows no leader, or is not ready. */
-    public static String reason(DiscoveryStatus status, List<Alarm> alarms) {
+    public static String reason(SelfManagedGroup group, List<Alarm> alarms) {
+        DiscoveryStatus status = group.status();
         String advice = alarms.stream()
                 .filter(alarm -> WAITS.contains(alarm.kind()))
                 .map(DiscoveryReport::sentence)
@@ -58,12 +74,22 @@ public final class DiscoveryReport {
         }
         String waits =
                 status.waitsFor().stream().map(wait -> "; " + wait.reason()).collect(Collectors.joining());
-        return phase(status.phase()) + waits;
+        return (group.store().isPresent() ? phaseWithStore(status.phase()) : phase(status.phase())) + waits;
     }
 
     /** Two of the alarms have no subject, since the log puts the instance's id in front. */
     private static String sentence(Alarm alarm) {
-        return alarm.kind() == Alarm.Kind.NO_MAJORITY ? alarm.message() : "this instance " + alarm.message();
+        boolean lacksSubject = alarm.kind() == Alarm.Kind.NOT_LISTED || alarm.kind() == Alarm.Kind.NOT_FOUNDED;
+        return lacksSubject ? "this instance " + alarm.message() : alarm.message();
+    }
+
+    private static String phaseWithStore(DiscoveryStatus.Phase phase) {
+        return switch (phase) {
+            case UNLISTED -> "this instance has not chosen its address yet";
+            case SETTLING, SEARCHING -> "this instance looks for its group in the database";
+            case MEMBER -> "no leader with the group's lease is known";
+            case JOINING, ENDING -> phase(phase);
+        };
     }
 
     private static String phase(DiscoveryStatus.Phase phase) {

@@ -13,7 +13,7 @@ import org.springframework.util.StringUtils;
 public enum Form {
     /** Each instance is a member with an id and a data directory that outlive a restart. */
     FIXED,
-    /** The instances find each other, and keep no data. */
+    /** The instances find each other, by a list or in a database, and have no volumes. */
     DISCOVERY,
     /** A group of one, without port or directory. */
     STANDALONE,
@@ -23,6 +23,7 @@ public enum Form {
     public static final String STANDALONE_PROPERTY = "reactor-raft.standalone";
     public static final String SERVERS_PROPERTY = "reactor-raft.servers";
     public static final String DISCOVERY_PROPERTY = "reactor-raft.discovery.name";
+    public static final String DATABASE_PROPERTY = "reactor-raft.discovery.database";
     public static final String MEMORY_PROPERTY = "reactor-raft.jobs.memory";
 
     /** The node of {@code @AutoConfigureTestRaft}, which also takes the place of servers. */
@@ -43,11 +44,19 @@ public enum Form {
         if (servers.stream().anyMatch(StringUtils::hasText)) {
             return beans != null && hasTestNode(beans) ? STANDALONE : SERVERS;
         }
+        if (hasDatabase(environment)) {
+            return DISCOVERY;
+        }
         boolean hasBean = beans != null && beans.getBeanNamesForType(Discovery.class, true, false).length > 0;
         if (!hasBean && beans != null && TestWithoutGroup.isIn(beans, environment)) {
             return STANDALONE;
         }
         return hasBean || Exclusions.isSet(environment, DISCOVERY_PROPERTY) ? DISCOVERY : FIXED;
+    }
+
+    /** Whether the properties ask for a group that meets in the database. */
+    public static boolean hasDatabase(Environment environment) {
+        return Binder.get(environment).bind(DATABASE_PROPERTY, Boolean.class).orElse(false);
     }
 
     /** Whether the application has a node or a client at all. */

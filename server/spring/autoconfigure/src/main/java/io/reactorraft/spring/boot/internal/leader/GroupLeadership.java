@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.leader;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.reactorraft.Leadership;
 import io.reactorraft.Role;
 import io.reactorraft.spring.RaftLeadership;
@@ -31,15 +32,25 @@ public final class GroupLeadership implements RequiredLeadership {
         Leadership now = leadership.get().current();
         long term = now.term();
         return now.leading()
-                ? work -> work.takeUntilOther(lossOf(term)).takeUntilOther(lossByStatus(leadership.get(), term))
+                ? work -> work.takeUntilOther(lossOf(term)).takeUntilOther(lossByStatus(leadership.get(), term, true))
                 : null;
     }
 
     /** Completes once the leadership of this term is over, even if the thread that shows the changes is busy. */
     public static Mono<Void> lossByStatus(RaftLeadership leadership, long term) {
+        return lossByStatus(leadership, term, leads(leadership.current(), term));
+    }
+
+    /** A leader without its lease is a candidate in the same term. So a candidate comes before the leadership only until that was seen. */
+    private static Mono<Void> lossByStatus(RaftLeadership leadership, long term, boolean wasSeen) {
+        AtomicBoolean hasLed = new AtomicBoolean(wasSeen);
         return OwnThreads.afterLoss(() -> {
             Leadership now = leadership.current();
-            return !leads(now, term) && !isBefore(now, term);
+            if (leads(now, term)) {
+                hasLed.set(true);
+                return false;
+            }
+            return hasLed.get() || !isBefore(now, term);
         });
     }
 

@@ -72,7 +72,7 @@ public final class RaftEndpoint {
         document.put("alarms", status.alarms().stream().map(RaftEndpoint::alarm).toList());
         document.put(
                 "members", status.peers().stream().map(RaftEndpoint::member).toList());
-        node.selfManaged().ifPresent(group -> document.put("discovery", DiscoveryReport.document(group.status())));
+        node.selfManaged().ifPresent(group -> document.put("discovery", DiscoveryReport.document(group)));
         return document;
     }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.node;
 
+import java.util.function.Consumer;
 import io.reactorraft.RaftException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -40,18 +41,25 @@ public final class EarlyStart implements SmartInitializingSingleton {
     private final boolean isTrainingRun =
             "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
     private final Supplier<NodeRunner> runner;
+    private final Consumer<Boolean> preparation;
     private final boolean hasNode;
     private final Thread beanMaker = Thread.currentThread();
     private final AtomicBoolean begun = new AtomicBoolean();
     private final Sinks.Empty<Void> joined = Sinks.empty();
     private volatile @Nullable NodeRunner made;
 
-    /** @param runner is asked later, since the node needs this object first */
-    public EarlyStart(Supplier<NodeRunner> runner) {
-        this(runner, true);
+    /**
+     * Starts nothing yet.
+     *
+     * @param runner is asked later, since the node needs this object first
+     * @param preparation comes before an early start, and is told whether its thread makes the beans
+     */
+    public EarlyStart(Supplier<NodeRunner> runner, Consumer<Boolean> preparation) {
+        this(runner, preparation, true);
     }
 
-    private EarlyStart(Supplier<NodeRunner> runner, boolean hasNode) {
+    private EarlyStart(Supplier<NodeRunner> runner, Consumer<Boolean> preparation, boolean hasNode) {
+        this.preparation = preparation;
         this.runner = runner;
         this.hasNode = hasNode;
     }
@@ -62,6 +70,7 @@ public final class EarlyStart implements SmartInitializingSingleton {
                 () -> {
                     throw new AssertionError("there is no node to start");
                 },
+                isBeanMaker -> {},
                 false);
     }
 
@@ -84,9 +93,13 @@ public final class EarlyStart implements SmartInitializingSingleton {
     }
 
     private <T> Flux<T> watched(Flux<T> request) {
+        boolean isFuture = isBeanMaker() && isCalledBy("toFuture") && !isTrainingRun;
+        if (isFuture) {
+            preparation.accept(true); // another thread will start the node
+        }
         Disposable watch = isBeanMaker() && isCalledBy("block")
                 ? callerWaits()
-                : watchBeanMaker(isBeanMaker() && isCalledBy("toFuture") && !isTrainingRun ? LOOKS_AT_A_FUTURE : LOOKS);
+                : watchBeanMaker(isFuture ? LOOKS_AT_A_FUTURE : LOOKS);
         return withReasons(request).doFinally(end -> watch.dispose());
     }
 
@@ -169,6 +182,9 @@ public final class EarlyStart implements SmartInitializingSingleton {
     }
 
     private void begin() {
+        if (!begun.get()) {
+            preparation.accept(isBeanMaker());
+        }
         if (begun.compareAndSet(false, true)) {
             LOG.info("The Raft node starts now, because a bean waits for the group while it is made");
             runner().openAndAwaitGroup().subscribe(nothing -> {}, joined::tryEmitError, joined::tryEmitEmpty);

@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.node;
 
+import java.util.Optional;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
@@ -34,10 +35,15 @@ public final class FirstGroup {
     void begin(Mono<Void> shutdown) {
         node.ready().or(shutdown).timeout(limit, Mono.empty()).subscribe(null, failed -> end(), this::end);
         node.selfManaged().ifPresent(SelfManagedGroup::readinessChanged);
-        node.selfManaged()
+        byList()
                 .ifPresent(group -> Mono.delay(LOOK)
                         .takeUntilOther(over())
                         .subscribe(look -> adviseIfNobodyIsListed(group.status())));
+    }
+
+    /** A group that meets in a store has no list, and waits for no other instance. */
+    private Optional<SelfManagedGroup> byList() {
+        return node.selfManaged().filter(group -> group.store().isEmpty());
     }
 
     private void end() {
@@ -82,12 +88,12 @@ public final class FirstGroup {
      * until the runners of this instance have ended.
      */
     Mono<Void> forRunners() {
-        if (node.selfManaged().filter(group -> isUnlisted(group.status())).isPresent()) {
+        if (byList().filter(group -> isUnlisted(group.status())).isPresent()) {
             LOG.warn(
                     "The runners go on, since the discovery does not list this instance. It may list ready instances only");
             return Mono.empty();
         }
-        Mono<Void> deadlock = node.selfManaged().map(FirstGroup::longSilence).orElse(Mono.never());
+        Mono<Void> deadlock = byList().map(FirstGroup::longSilence).orElse(Mono.never());
         return node.ready().or(deadlock).timeout(limit, Mono.empty()).onErrorComplete();
     }
 

@@ -32,7 +32,9 @@ record MemberAddresses(
     private static final String ID = "reactor-raft.id";
     private static final String MEMBERS = "reactor-raft.members";
     private static final String ALL_THAT_IS_NEEDED = """
-            Choose how the instances find each other. By a DNS name that lists them all, without volumes:
+            Choose how the instances find each other. In the application's database:
+                reactor-raft.discovery.database=true
+            Or by a DNS name that lists them all, without volumes:
                 reactor-raft.discovery.name=orders-raft
             Or as fixed members, with an id and a directory of its own for each instance:
                 reactor-raft.id=n1

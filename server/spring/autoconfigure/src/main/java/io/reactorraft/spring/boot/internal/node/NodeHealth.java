@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.node;
 
+import io.reactorraft.StoreStatus;
 import io.reactorraft.Alarm;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.Leadership;
@@ -45,7 +46,7 @@ final class NodeHealth {
         if (!alarms.isEmpty()) {
             details.put("alarms", alarms);
         }
-        node.selfManaged().ifPresent(group -> details.put("discovery", DiscoveryReport.document(group.status())));
+        node.selfManaged().ifPresent(group -> details.put("discovery", DiscoveryReport.document(group)));
         String ended = runner.ended();
         String missing = ended != null ? ended : missing(status);
         if (missing != null) {
@@ -73,12 +74,12 @@ final class NodeHealth {
         if (obstacle != null) {
             return obstacle;
         }
-        DiscoveryStatus search =
-                node.selfManaged().map(SelfManagedGroup::status).orElse(null);
-        if (search != null) {
-            boolean serves = search.phase() == DiscoveryStatus.Phase.MEMBER
+        SelfManagedGroup group = node.selfManaged().orElse(null);
+        if (group != null) {
+            boolean serves = group.status().phase() == DiscoveryStatus.Phase.MEMBER
+                    && group.store().map(StoreStatus::hasLease).orElse(true)
                     && status.leadership().leaderId() != null;
-            return serves ? null : DiscoveryReport.reason(search, status.alarms());
+            return serves ? null : DiscoveryReport.reason(group, status.alarms());
         }
         if (status.leadership().leaderId() != null) {
             return null;

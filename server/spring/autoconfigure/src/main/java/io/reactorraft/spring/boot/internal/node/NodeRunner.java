@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.node;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.Ending;
 import io.reactorraft.RaftNode;
@@ -35,6 +36,9 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
     private static final Set<NodeRunner> NODES = ConcurrentHashMap.newKeySet();
 
     private static final Duration LOOK = Duration.ofMillis(50);
+
+    /** What the last member may need beyond its grace, to put the state into its store. */
+    private static final Duration LAST_SAVE = Duration.ofSeconds(10);
 
     private final RaftNode<?, ?> node;
     private final KeepAlive keepAlive = new KeepAlive();
@@ -133,7 +137,8 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
         return new InvalidRaftPropertyException(
                 "reactor-raft.start-timeout",
                 "a bean has waited for the group for " + timeouts.start() + " while it was made: " + reason,
-                "Start the other members at the same time, or let the bean wait after the start, in an ApplicationRunner."
+                (hasStore() ? "Remove that cause" : "Start the other members at the same time")
+ + ", or let the bean wait after the start, in an ApplicationRunner."
                         + " On a laptop, set " + Form.STANDALONE_PROPERTY + "=true.",
                 null);
     }
@@ -216,7 +221,7 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
         return InvalidRaftPropertyException.of(
                 "reactor-raft.start-timeout",
                 "this instance is not ready after " + timeouts.start() + ": "
-                        + DiscoveryReport.reason(group.status(), node.status().alarms()),
+                        + DiscoveryReport.reason(group, node.status().alarms()),
                 "Remove that cause. If the state takes longer to copy, give the start more time.");
     }
 
@@ -224,8 +229,16 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
         return firstGroup;
     }
 
+    private boolean hasStore() {
+        return node.selfManaged().flatMap(SelfManagedGroup::store).isPresent();
+    }
+
     /** Whether an instance that lacks a leader will get one by itself. */
     boolean isGroupComing() {
+        if (hasStore()) { // however long the database is away: a restart would only lose what is not saved
+            return node.selfManaged().orElseThrow().status().readyToServe()
+                    && node.status().alarms().stream().noneMatch(alarm -> alarm.kind() == Alarm.Kind.STORE_UNREADABLE);
+        }
         return outlook != null
                 && outlook.isGroupComing(node.selfManaged().orElseThrow().status());
     }
@@ -267,7 +280,7 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
         stopped = true;
         NODES.remove(this);
         keepAlive.end();
-        return node.stop().timeout(timeouts.stop(), Mono.empty());
+        return node.stop().timeout(timeouts.stop().plus(hasStore() ? LAST_SAVE : Duration.ZERO), Mono.empty());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot.internal.leader;
 
+import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.SettableLeadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
@@ -94,6 +96,20 @@ class LateLossTest {
             mayEnd.complete(null);
         });
         assertThat(count(LeadershipRevoked.class)).isEqualTo(1);
+    }
+
+    @Test
+    void aLostLeaseEndsWorkWithinItsTermAndLeadershipReturnsInThatTerm() {
+        SettableLeadership leadership = new SettableLeadership();
+        listening(event -> {}).withBean(RaftLeadership.class, () -> leadership).withBean(Jobs.class).run(context -> {
+            leadership.lead(3);
+            Soon.until("it leads", () -> count(LeadershipGranted.class) == 1);
+            loseWithSlowCancels(1, context.getBean(Jobs.class)::ofTheGroup, leadership::loseLeaseSilently);
+            Soon.until("listeners hear of the loss", () -> count(LeadershipRevoked.class) == 1);
+            mayEnd.complete(null);
+            leadership.lead(3);
+            Soon.until("it leads again", () -> count(LeadershipGranted.class) == 2);
+        });
     }
 
     @Test

@@ -1,0 +1,33 @@
+package io.reactorraft.spring.boot.internal.database;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.context.annotation.Lazy;
+
+/**
+ * How the instances meet in the database.
+ *
+ * @param database Whether the instances meet in the application's database. A bean of type GroupStore replaces the database.
+ * @param databaseBean Name of the DataSource, ConnectionFactory or GroupStore bean to use, if the application has several.
+ * @param initializeSchema In which databases the table is created: embedded, always or never.
+ */
+@Lazy
+@ConfigurationProperties("reactor-raft.discovery")
+public record DatabaseProperties(
+        @DefaultValue("false") Boolean database,
+        @Nullable String databaseBean,
+        @DefaultValue("embedded") Initialization initializeSchema) {
+    static final String BEAN = "reactor-raft.discovery.database-bean";
+    static final String INITIALIZE = "reactor-raft.discovery.initialize-schema";
+
+    /** Spring Boot 4 has its own such type in a module that an application may lack. */
+    public enum Initialization {
+        /** In a database that runs inside the application. */
+        EMBEDDED,
+        /** In every database. */
+        ALWAYS,
+        /** In no database. */
+        NEVER
+    }
+}

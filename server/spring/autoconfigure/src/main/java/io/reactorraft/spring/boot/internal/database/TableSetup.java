@@ -1,0 +1,118 @@
+package io.reactorraft.spring.boot.internal.database;
+
+import io.reactorraft.spi.GroupStore;
+import io.reactorraft.spring.boot.InvalidRaftPropertyException;
+import io.reactorraft.spring.boot.internal.form.Form;
+import io.reactorraft.sql.SchemaException;
+import io.reactorraft.sql.SqlGroupStore;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.util.retry.Retry;
+
+/** Makes and checks the table. If the database gives no answer, the start goes on, and this tries again. Thread-safe. */
+final class TableSetup {
+    /** The first connection of a process also loads the driver. */
+    static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(10);
+
+    static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(TableSetup.class);
+
+    private final SqlGroupStore store;
+    private final DatabaseProperties.Initialization mode;
+    private final boolean isTest;
+    private final Sinks.Empty<Void> ended = Sinks.empty();
+    private final Mono<Void> first;
+
+    TableSetup(SqlGroupStore store, DatabaseProperties.Initialization mode, boolean isTest) {
+        this.store = store;
+        this.mode = mode;
+        this.isTest = isTest;
+        this.first = Mono.defer(this::attempt)
+                .onErrorResume(TableSetup::mayPass, failed -> Mono.fromRunnable(() -> goOnAfter(failed)))
+                .cache();
+    }
+
+    /** Null for a store without a table. */
+    static @Nullable TableSetup of(GroupStore store, DatabaseProperties.Initialization mode, boolean isTest) {
+        return store instanceof SqlGroupStore sql ? new TableSetup(sql, mode, isTest) : null;
+    }
+
+    /** The first attempt, which all subscribers share. Fails only if the database has answered, and is not fit. */
+    Mono<Void> firstAttempt() {
+        return first;
+    }
+
+    private Mono<Void> attempt() {
+        return store.isEmbedded()
+                .flatMap(isEmbedded -> {
+                    boolean creates = mode == DatabaseProperties.Initialization.ALWAYS
+                            || (isEmbedded && mode == DatabaseProperties.Initialization.EMBEDDED);
+                    // The check comes first: who may use the table need not have the right to create it.
+                    return store.check()
+                            .onErrorResume(
+                                    missing -> creates && missing instanceof SchemaException,
+                                    missing -> store.createTable().then(store.check()))
+                            .onErrorMap(SchemaException.class, missing -> refusal(missing, creates))
+                            .doOnSuccess(checked -> warnIf(isEmbedded && !isTest));
+                })
+                .onErrorMap(UnsupportedOperationException.class, TableSetup::unsupported)
+                .timeout(
+                        LONGEST_ATTEMPT,
+                        Mono.error(() -> new TimeoutException("no answer in " + LONGEST_ATTEMPT.toSeconds() + " s")));
+    }
+
+    private void goOnAfter(Throwable failed) {
+        LOG.warn("The table of the group cannot be checked, and the start goes on: {}", failed.getMessage());
+        Mono.defer(this::attempt)
+                .delaySubscription(PAUSE)
+                .retryWhen(Retry.indefinitely().filter(TableSetup::mayPass))
+                .takeUntilOther(ended.asMono())
+                .subscribe(null, missing -> LOG.error("No group can begin. {}", missing.getMessage()));
+    }
+
+    private static boolean mayPass(Throwable failed) {
+        return !(failed instanceof InvalidRaftPropertyException);
+    }
+
+    private static InvalidRaftPropertyException refusal(SchemaException missing, boolean creates) {
+        String otherWay = creates
+                ? ""
+                : "\n\nWith " + DatabaseProperties.INITIALIZE + "=always, the application creates a missing table itself.";
+        return new InvalidRaftPropertyException(
+                Form.DATABASE_PROPERTY,
+                String.valueOf(missing.getMessage()),
+                "Run this in the database, or add it to your migrations:\n\n" + missing.statement() + otherWay,
+                missing);
+    }
+
+    private static InvalidRaftPropertyException unsupported(UnsupportedOperationException refused) {
+        return new InvalidRaftPropertyException(
+                Form.DATABASE_PROPERTY,
+                String.valueOf(refused.getMessage()),
+                "Define a bean of type GroupStore for this database, or use " + Form.DISCOVERY_PROPERTY + " instead.",
+                refused);
+    }
+
+    private static void warnIf(boolean isEmbedded) {
+        if (isEmbedded) {
+            LOG.warn(
+                    "The group meets in an embedded database. Every instance with a database of its own leads, and runs all jobs."
+                            + " In production, set spring.datasource.url or spring.r2dbc.url to a database that all instances share");
+        }
+    }
+
+    /** Ends the attempts. */
+    void end() {
+        ended.tryEmitEmpty();
+    }
+
+    Mono<Void> closeStore() {
+        return store.close();
+    }
+}

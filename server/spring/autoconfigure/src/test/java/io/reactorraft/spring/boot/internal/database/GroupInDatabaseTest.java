@@ -1,0 +1,190 @@
+package io.reactorraft.spring.boot.internal.database;
+
+import io.r2dbc.spi.ConnectionFactory;
+import io.reactorraft.Codec;
+import io.reactorraft.GroupBegan;
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.harness.FullCampaign;
+import io.reactorraft.spring.LeadershipGranted;
+import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.RaftLockProvider;
+import io.reactorraft.spring.boot.Soon;
+import io.reactorraft.spring.boot.internal.form.HealthReport;
+import io.reactorraft.spring.boot.internal.form.Runner;
+import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import reactor.core.publisher.Mono;
+import static io.reactorraft.spring.boot.internal.database.TestDatabase.APPLICATION;
+import static io.reactorraft.spring.boot.internal.database.TestDatabase.awaitGroup;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Applications that have the one property, from their start to their stop. */
+@ExtendWith(OutputCaptureExtension.class)
+class GroupInDatabaseTest {
+    private final TestDatabase database = new TestDatabase();
+
+    private static SharedMap<String> map(ApplicationContext context) {
+        return context.getBean(Coordination.class).map("stock", Codec.utf8());
+    }
+
+    private static HealthReport health(ApplicationContext context) {
+        return context.getBean(Runner.class).health();
+    }
+
+    private static void assertStateOutlasts(ApplicationContextRunner application) {
+        application.run(context -> {
+            awaitGroup(context);
+            map(context).put("nails", "7").block(Soon.LIMIT);
+        });
+        application.run(context -> {
+            assertThat(awaitGroup(context).groups().map(GroupBegan::origin).blockFirst(Soon.LIMIT)).isEqualTo(GroupBegan.Origin.SAVED);
+            assertThat(map(context).get("nails").block(Soon.LIMIT)).isEqualTo("7");
+            Soon.until("it is up", () -> health(context).status() == HealthReport.Status.UP);
+            assertThat(health(context).details().toString()).contains("hasLease=true", "savedAt=");
+        });
+    }
+
+    record ExhaustsThePool(ObjectProvider<DataSource> jdbc, ObjectProvider<ConnectionFactory> r2dbc) implements InitializingBean {
+        @Override
+        public void afterPropertiesSet() throws SQLException {
+            for (DataSource pool : jdbc) {
+                assertThat(pool.getConnection().isValid(0)).isTrue();
+            }
+            r2dbc.forEach(pool -> Mono.from(pool.create()).block(Soon.LIMIT));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "r2dbc"})
+    void theStateOutlastsAnApplicationWhosePoolIsExhausted(String api) {
+        assertStateOutlasts(database.over(api).withBean(ExhaustsThePool.class));
+    }
+
+    @Test
+    void aDatabaseThatEndsWithItsBeanOutlastsTheNode() {
+        class Embedded extends SwitchedSource implements AutoCloseable {
+            Embedded() {
+                super(database.plain);
+            }
+
+            @Override
+            public void close() throws SQLException {
+                goAway();
+            }
+        }
+        assertStateOutlasts(APPLICATION.withBean("embedded", Embedded.class, Embedded::new));
+    }
+
+    @Test
+    void instancesOnOneMachineFormOneGroupAndLeaveNoConnection() {
+        database.over("jdbc").run(first -> {
+            awaitGroup(first);
+            map(first).put("nails", "7").block(Soon.LIMIT);
+            database.over("jdbc").run(second -> {
+                awaitGroup(second);
+                assertThat(map(second).get("nails").block(Soon.LIMIT)).isEqualTo("7");
+            });
+        });
+        assertThat(database.sql.queryForObject("select count(*) from information_schema.sessions", Integer.class)).isOne();
+    }
+
+    @Test
+    void eachContextOfATestLeadsAndLeavesNoRows(CapturedOutput log) {
+        ApplicationContextRunner test = database.over("jdbc").withInitializer(context -> TestWithoutGroup.addTo(context.getBeanFactory()));
+        test.run(cached -> test.run(next -> {
+            Soon.until("both lead", () -> cached.getBean(RaftLeadership.class).isLeader() && next.getBean(RaftLeadership.class).isLeader());
+            assertThat(database.groups()).hasSize(2);
+        }));
+        assertThat(database.groups()).isEmpty();
+        assertThat(log).doesNotContain("meets in an embedded database");
+    }
+
+    @Test
+    void theStartWarnsOfWhatDoesHarmInProduction(CapturedOutput log) {
+        database.over("jdbc").withBean(RaftLockProvider.class).run(TestDatabase::awaitGroup);
+        assertThat(log).contains("meets in an embedded database", "all unnamed applications", "Keep ShedLock's own table");
+    }
+
+    @Test
+    void aStartWithoutTheDatabaseWaitsAndMakesTheTableLater() throws SQLException {
+        SwitchedSource source = new SwitchedSource(database.plain);
+        source.goAway();
+        APPLICATION.withBean(DataSource.class, () -> source).withPropertyValues("reactor-raft.discovery.patience=0").run(context -> {
+            awaitWaiting(context);
+            source.isAway = false;
+            awaitGroup(context);
+        });
+    }
+
+    @Test
+    @FullCampaign
+    void leadershipEndsInAnOutageAndReturnsInTheSameTerm() {
+        SwitchedSource source = new SwitchedSource(database.plain);
+        List<LeadershipGranted> grants = new CopyOnWriteArrayList<>();
+        ApplicationListener<?> listener = event -> {
+            if (event instanceof PayloadApplicationEvent<?> wrapped && wrapped.getPayload() instanceof LeadershipGranted grant) {
+                grants.add(grant);
+            }
+        };
+        APPLICATION.withBean(DataSource.class, () -> source).withInitializer(context -> context.addApplicationListener(listener)).run(context -> {
+            Soon.until("it leads", () -> grants.size() == 1);
+            source.goAway();
+            awaitWaiting(context);
+            Soon.until("it leads no longer", () -> !context.getBean(RaftLeadership.class).isLeader());
+            source.isAway = false;
+            Soon.until("it leads again", () -> grants.size() == 2);
+            assertThat(grants.get(1)).isEqualTo(grants.get(0));
+        });
+    }
+
+    private static void awaitWaiting(ApplicationContext context) throws Exception {
+        Soon.until("health waits, and says why", () -> {
+            HealthReport health = health(context);
+            return health.status() == HealthReport.Status.WAITING && String.valueOf(health.details().get("reason")).contains("switched off");
+        });
+    }
+
+    static class SwitchedSource extends DelegatingDataSource {
+        private final List<Connection> given = new CopyOnWriteArrayList<>();
+        volatile boolean isAway;
+
+        SwitchedSource(DataSource target) {
+            super(target);
+        }
+
+        void goAway() throws SQLException {
+            isAway = true;
+            for (Connection connection : given) {
+                connection.close();
+            }
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            if (isAway) {
+                throw new SQLException("switched off", "08001");
+            }
+            Connection connection = super.getConnection();
+            given.add(connection);
+            return connection;
+        }
+    }
+}
