@@ -1,4 +1,5 @@
-# Alert rules for Prometheus, for applications whose group remembers jobs. Give each application a job or a namespace of its own.
+# Alert rules for Prometheus, for applications whose group remembers jobs or meets in a database.
+# Give each application a job or a namespace of its own.
 # server/docs/operating/metrics.md explains the meters, and troubleshooting.md beside it each alert.
 groups:
   - name: reactor-raft-jobs
@@ -28,3 +29,30 @@ groups:
         annotations:
           summary: "A firing of the job {{ $labels.job_id }} of {{ $labels.job }} has the outcome {{ $labels.outcome }}"
           action: Look at the last run in /actuator/raftjobs. If the work is still to be done, post to /actuator/raftjobs/run.
+  - name: reactor-raft-database
+    rules:
+      # One instance with the lease is enough. A takeover after a crash takes less than the minute.
+      - alert: RaftHasNoLease
+        expr: max by (job, namespace, group) (raft_store_lease_held) == 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "The group of {{ $labels.job }} has no lease"
+          action: Locks and jobs stand still. The health of raft and the log name the cause. Look at the database first.
+      # Only instances with the lease count: one that is cut off does not hear of later saves.
+      - alert: RaftStateIsNotSaved
+        expr: max by (job, namespace, group) (raft_store_unsaved_age_seconds and raft_store_lease_held == 1) > 300
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "The state of {{ $labels.job }} has had unsaved changes for {{ $value | humanizeDuration }}"
+          action: A crash of all instances would lose these changes. The health of raft and the log of the leader name the cause.
+      - alert: RaftSavedStateIsLarge
+        expr: max by (job, namespace, group) (raft_store_state_bytes) >= 24 * 1024 * 1024
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The saved state of {{ $labels.job }} has {{ $value | humanize1024 }}B"
+          action: A state of more than 32 MiB is not saved. Remove data, or change to fixed members.

@@ -39,3 +39,38 @@ tests:
               summary: A firing of the job export of orders has the outcome broken_off
               action: Look at the last run in /actuator/raftjobs. If the work is still to be done, post to /actuator/raftjobs/run.
       - {eval_time: 40m, alertname: RaftJobLostAFiring, exp_alerts: []}
+  - interval: 1m
+    input_series:
+      # A takeover, and then an outage.
+      - {series: 'raft_store_lease_held{job="orders", instance="a", group="default"}', values: 1 0 1 0x7}
+      - {series: 'raft_store_lease_held{job="shop", instance="a", group="default"}', values: 1x10}
+      - {series: 'raft_store_unsaved_age_seconds{job="shop", instance="a", group="default"}', values: 0+60x10}
+      - {series: 'raft_store_state_bytes{job="shop", instance="a", group="default"}', values: 25165823 25165824x9}
+      # An instance that is cut off.
+      - {series: 'raft_store_lease_held{job="shop", instance="b", group="default"}', values: 0x10}
+      - {series: 'raft_store_unsaved_age_seconds{job="shop", instance="b", group="default"}', values: 600+60x10}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RaftHasNoLease, exp_alerts: []}
+      - eval_time: 4m
+        alertname: RaftHasNoLease
+        exp_alerts:
+          - exp_labels: {severity: page, job: orders, group: default}
+            exp_annotations:
+              summary: The group of orders has no lease
+              action: Locks and jobs stand still. The health of raft and the log name the cause. Look at the database first.
+      - {eval_time: 6m, alertname: RaftStateIsNotSaved, exp_alerts: []}
+      - eval_time: 7m
+        alertname: RaftStateIsNotSaved
+        exp_alerts:
+          - exp_labels: {severity: page, job: shop, group: default}
+            exp_annotations:
+              summary: The state of shop has had unsaved changes for 7m 0s
+              action: A crash of all instances would lose these changes. The health of raft and the log of the leader name the cause.
+      - {eval_time: 0m, alertname: RaftSavedStateIsLarge, exp_alerts: []}
+      - eval_time: 1m
+        alertname: RaftSavedStateIsLarge
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: shop, group: default}
+            exp_annotations:
+              summary: The saved state of shop has 24MiB
+              action: A state of more than 32 MiB is not saved. Remove data, or change to fixed members.

@@ -20,8 +20,14 @@ class TroubleshootingPageTest {
     private static final Path ADVICE = Path.of("src/main/resources/io/reactorraft/server/page/health.js");
 
     /** A server has fixed members, and never raises these. */
-    private static final Set<Alarm.Kind> OF_DISCOVERY =
-            Set.of(Alarm.Kind.NOT_LISTED, Alarm.Kind.NO_MAJORITY, Alarm.Kind.MIXED_APPLICATIONS);
+    private static final Set<Alarm.Kind> OF_DISCOVERY = Set.of(
+            Alarm.Kind.NOT_LISTED,
+            Alarm.Kind.NO_MAJORITY,
+            Alarm.Kind.MIXED_APPLICATIONS,
+            Alarm.Kind.NO_LEASE,
+            Alarm.Kind.STATE_NOT_SAVED,
+            Alarm.Kind.STORE_UNREADABLE,
+            Alarm.Kind.STORE_TURNED_BACK);
 
     private static List<String> headings() {
         return Pattern.compile("(?m)^### (.+)")
@@ -37,7 +43,7 @@ class TroubleshootingPageTest {
 
     @Test
     void everyAlarmOfDiscoveryHasASection() {
-        OF_DISCOVERY.forEach(kind -> assertThat(headings()).contains(name(kind)));
+        OF_DISCOVERY.forEach(kind -> assertThat(headings()).anyMatch(heading -> heading.startsWith(name(kind))));
     }
 
     @Test

@@ -74,7 +74,7 @@ class DatabaseChoiceTest {
         assertRefused(
                 withReports
                         .withConfiguration(AutoConfigurations.of(RaftClientAutoConfiguration.class))
-                        .withPropertyValues("reactor-raft.servers=127.0.0.1:" + FreePorts.next(), "spring.application.name=shop"),
+                        .withPropertyValues("reactor-raft.servers=127.0.0.1:" + FreePorts.one(), "spring.application.name=shop"),
                 "reactor-raft.discovery.database: is for an application with a node",
                 "Remove");
     }

@@ -56,7 +56,7 @@ class GroupInDatabaseTest {
         });
         application.run(context -> {
             assertThat(awaitGroup(context).groups().map(GroupBegan::origin).blockFirst(Soon.LIMIT)).isEqualTo(GroupBegan.Origin.SAVED);
-            assertThat(map(context).get("nails").block(Soon.LIMIT)).isEqualTo("7");
+            assertThat(map(context).get("nails").map(entry -> entry.value()).block(Soon.LIMIT)).isEqualTo("7");
             Soon.until("it is up", () -> health(context).status() == HealthReport.Status.UP);
             assertThat(health(context).details().toString()).contains("hasLease=true", "savedAt=");
         });
@@ -100,7 +100,7 @@ class GroupInDatabaseTest {
             map(first).put("nails", "7").block(Soon.LIMIT);
             database.over("jdbc").run(second -> {
                 awaitGroup(second);
-                assertThat(map(second).get("nails").block(Soon.LIMIT)).isEqualTo("7");
+                assertThat(map(second).get("nails").map(entry -> entry.value()).block(Soon.LIMIT)).isEqualTo("7");
             });
         });
         assertThat(database.sql.queryForObject("select count(*) from information_schema.sessions", Integer.class)).isOne();

@@ -164,7 +164,7 @@ class JobMetersTest {
     }
 
     @Test
-    void theAlertsFireForOverdueJobsAndLostFirings() throws Exception {
+    void theAlertsFireForJobsAndForTheDatabase() throws Exception {
         Optional<Path> promtool = Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .map(folder -> Path.of(folder, "promtool"))
                 .filter(Files::isExecutable)
