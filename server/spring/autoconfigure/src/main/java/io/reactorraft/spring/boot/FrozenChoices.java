@@ -29,8 +29,7 @@ public final class FrozenChoices implements BeanFactoryPostProcessor {
 
     /** What the properties choose now. */
     static FrozenChoices of(ConfigurableListableBeanFactory beans) {
-        Environment environment =
-                environmentOf(beans);
+        Environment environment = environmentOf(beans);
         Form form = Form.of(environment, beans);
         boolean hasBundle =
                 !environment.getProperty(BundleManagers.BUNDLE, "false").equalsIgnoreCase("false");

@@ -1,16 +1,14 @@
 package io.reactorraft.spring.boot;
 
-import io.reactorraft.spring.boot.internal.database.ApplicationStore;
-import io.reactorraft.spring.boot.internal.database.DatabaseProperties;
-import io.reactorraft.spring.boot.internal.database.Migrations;
-import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
-import org.springframework.context.annotation.Lazy;
 import io.reactorraft.Discovery;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
 import io.reactorraft.spring.RaftLeadership;
+import io.reactorraft.spring.boot.internal.database.ApplicationStore;
+import io.reactorraft.spring.boot.internal.database.DatabaseProperties;
+import io.reactorraft.spring.boot.internal.database.Migrations;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveredNode;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveryProperties;
 import io.reactorraft.spring.boot.internal.discovery.GroupEvents;
@@ -32,17 +30,18 @@ import io.reactorraft.spring.boot.internal.node.NodeParts;
 import io.reactorraft.spring.boot.internal.node.NodeReadiness;
 import io.reactorraft.spring.boot.internal.node.NodeRunner;
 import io.reactorraft.spring.boot.internal.node.NodeTypes;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
@@ -84,7 +83,9 @@ public class RaftAutoConfiguration {
     }
 
     private static RaftNodeBuilder<?, ?> discovered(
-            ConfigurableListableBeanFactory beans, Environment environment, ObjectProvider<StateMachine<?, ?>> stateMachine) {
+            ConfigurableListableBeanFactory beans,
+            Environment environment,
+            ObjectProvider<StateMachine<?, ?>> stateMachine) {
         for (String own : beans.getBeanNamesForType(Discovery.class, false, false)) {
             beans.registerDependentBean(own, NodeTypes.NODE); // it may have a store, which the node needs to its end
         }

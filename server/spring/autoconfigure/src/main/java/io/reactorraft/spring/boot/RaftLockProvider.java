@@ -1,9 +1,7 @@
 package io.reactorraft.spring.boot;
 
-import io.reactorraft.spring.boot.internal.form.Form;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.EarlyStart;
@@ -17,6 +15,8 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;

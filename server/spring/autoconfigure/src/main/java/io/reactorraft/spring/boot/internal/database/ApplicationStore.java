@@ -53,7 +53,9 @@ public final class ApplicationStore implements SmartInitializingSingleton, Dispo
         if (!isTest || Exclusions.isSet(environment, Form.STANDALONE_PROPERTY)) {
             return store;
         }
-        LOG.info("This test has a group of its own. Set {}=false for tests that share a group", Form.STANDALONE_PROPERTY);
+        LOG.info(
+                "This test has a group of its own. Set {}=false for tests that share a group",
+                Form.STANDALONE_PROPERTY);
         TestRecords records = new TestRecords(store);
         testRecords = records;
         return records;

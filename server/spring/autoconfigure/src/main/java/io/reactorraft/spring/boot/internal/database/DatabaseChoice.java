@@ -22,7 +22,8 @@ record DatabaseChoice(ConfigurableListableBeanFactory beans) {
             return checked(named.strip());
         }
         List<String> stores = candidates(GroupStore.class).toList();
-        List<String> found = stores.isEmpty() ? databaseTypes().flatMap(this::candidates).toList() : stores;
+        List<String> found =
+                stores.isEmpty() ? databaseTypes().flatMap(this::candidates).toList() : stores;
         if (found.isEmpty()) {
             throw InvalidRaftPropertyException.of(
                     Form.DATABASE_PROPERTY,

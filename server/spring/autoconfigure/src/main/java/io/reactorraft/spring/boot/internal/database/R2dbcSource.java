@@ -1,9 +1,8 @@
 package io.reactorraft.spring.boot.internal.database;
 
-import io.r2dbc.spi.ConnectionFactoryOptions;
-import org.springframework.boot.r2dbc.OptionsCapableConnectionFactory;
 import io.r2dbc.pool.ConnectionPool;
 import io.r2dbc.spi.ConnectionFactory;
+import io.r2dbc.spi.ConnectionFactoryOptions;
 import io.r2dbc.spi.Wrapped;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.sql.R2dbcGroupStore;
@@ -11,6 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.r2dbc.OptionsCapableConnectionFactory;
 import org.springframework.util.ClassUtils;
 
 /** Finds the way to the database behind a {@link ConnectionFactory}: past transactions and the pool. Opens nothing. */
@@ -67,7 +67,8 @@ final class R2dbcSource {
 
     private static boolean is(ConnectionFactory factory, String type) {
         return DatabaseChoice.isPresent(type)
-                && ClassUtils.resolveClassName(type, R2dbcSource.class.getClassLoader()).isInstance(factory);
+                && ClassUtils.resolveClassName(type, R2dbcSource.class.getClassLoader())
+                        .isInstance(factory);
     }
 
     /** A class of its own, since Spring Boot 4 has the options in a module that an application may lack. */
@@ -83,7 +84,10 @@ final class R2dbcSource {
     /** A class of its own, since an application may lack the pool. */
     private static final class Pools {
         static boolean hasOneConnection(ConnectionFactory pool) {
-            return ((ConnectionPool) pool).getMetrics().filter(size -> size.getMaxAllocatedSize() == 1).isPresent();
+            return ((ConnectionPool) pool)
+                    .getMetrics()
+                    .filter(size -> size.getMaxAllocatedSize() == 1)
+                    .isPresent();
         }
     }
 }

@@ -83,7 +83,8 @@ final class TableSetup {
     private static InvalidRaftPropertyException refusal(SchemaException missing, boolean creates) {
         String otherWay = creates
                 ? ""
-                : "\n\nWith " + DatabaseProperties.INITIALIZE + "=always, the application creates a missing table itself.";
+                : "\n\nWith " + DatabaseProperties.INITIALIZE
+                        + "=always, the application creates a missing table itself.";
         return new InvalidRaftPropertyException(
                 Form.DATABASE_PROPERTY,
                 String.valueOf(missing.getMessage()),

@@ -1,17 +1,14 @@
 package io.reactorraft.spring.boot.internal.discovery;
 
-import io.reactorraft.StoreDiscovery;
-import io.reactorraft.spring.boot.internal.database.ApplicationStore;
-import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.util.ClassUtils;
 import io.reactorraft.Discovery;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.ReadinessConfig;
 import io.reactorraft.StateMachine;
+import io.reactorraft.StoreDiscovery;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
+import io.reactorraft.spring.boot.internal.database.ApplicationStore;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
 import java.time.Duration;
@@ -20,8 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /** Turns {@code reactor-raft.discovery.*} into a builder, and names the property that it refuses. Opens nothing. */
@@ -71,7 +71,9 @@ public final class DiscoveredNode {
         if (StringUtils.hasText(application) && !Exclusions.isSet(environment, "reactor-raft.cluster-id")) {
             builder.tag(Discovery.APPLICATION_TAG, application.strip());
         }
-        if (hasStore && !StringUtils.hasText(application) && !Exclusions.isSet(environment, "reactor-raft.cluster-id")) {
+        if (hasStore
+                && !StringUtils.hasText(application)
+                && !Exclusions.isSet(environment, "reactor-raft.cluster-id")) {
             tagUnnamed(builder);
         }
         if (Exclusions.isSet(environment, "reactor-raft.data-dir")) {
@@ -90,7 +92,8 @@ public final class DiscoveredNode {
         Stream.of(beans.getBeanNamesForAnnotation(SpringBootConfiguration.class))
                 .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
                 .findFirst()
-                .ifPresent(main -> builder.tag(Discovery.APPLICATION_TAG, ClassUtils.getUserClass(main).getName()));
+                .ifPresent(main -> builder.tag(
+                        Discovery.APPLICATION_TAG, ClassUtils.getUserClass(main).getName()));
     }
 
     private Discovery chosen() {
@@ -107,7 +110,8 @@ public final class DiscoveredNode {
                     "is true, but " + other + " chooses another discovery",
                     "Remove one of the two. Stop all instances before you change between them.");
         }
-        StoreDiscovery discovery = Discovery.inStore(beans.getBean(ApplicationStore.class).make());
+        StoreDiscovery discovery =
+                Discovery.inStore(beans.getBean(ApplicationStore.class).make());
         return Exclusions.isSet(environment, PREFIX + "port")
                 ? set("port", () -> discovery.withPort(properties.port()))
                 : discovery;

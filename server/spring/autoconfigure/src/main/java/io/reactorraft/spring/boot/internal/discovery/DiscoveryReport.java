@@ -1,10 +1,10 @@
 package io.reactorraft.spring.boot.internal.discovery;
 
-import io.reactorraft.SelfManagedGroup;
-import io.reactorraft.StoreStatus;
 import io.reactorraft.Alarm;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.GroupBegan;
+import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.StoreStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +14,12 @@ import java.util.stream.Collectors;
 /** What health and the actuator say of a group that looks after itself. */
 public final class DiscoveryReport {
     /** The alarms that name the cause and say what to do. */
-    private static final Set<Alarm.Kind> WAITS =
-            Set.of(Alarm.Kind.NOT_LISTED, Alarm.Kind.NOT_FOUNDED, Alarm.Kind.NO_MAJORITY, Alarm.Kind.NO_LEASE, Alarm.Kind.STORE_UNREADABLE);
+    private static final Set<Alarm.Kind> WAITS = Set.of(
+            Alarm.Kind.NOT_LISTED,
+            Alarm.Kind.NOT_FOUNDED,
+            Alarm.Kind.NO_MAJORITY,
+            Alarm.Kind.NO_LEASE,
+            Alarm.Kind.STORE_UNREADABLE);
 
     private DiscoveryReport() {}
 

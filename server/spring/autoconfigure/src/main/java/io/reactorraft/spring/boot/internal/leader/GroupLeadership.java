@@ -1,10 +1,10 @@
 package io.reactorraft.spring.boot.internal.leader;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.reactorraft.Leadership;
 import io.reactorraft.Role;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.runs.OwnThreads;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

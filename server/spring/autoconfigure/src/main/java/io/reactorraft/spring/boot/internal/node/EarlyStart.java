@@ -1,11 +1,11 @@
 package io.reactorraft.spring.boot.internal.node;
 
-import java.util.function.Consumer;
 import io.reactorraft.RaftException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

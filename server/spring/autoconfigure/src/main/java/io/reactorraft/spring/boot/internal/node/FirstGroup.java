@@ -1,11 +1,11 @@
 package io.reactorraft.spring.boot.internal.node;
 
-import java.util.Optional;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.spring.boot.internal.form.Form;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -35,10 +35,8 @@ public final class FirstGroup {
     void begin(Mono<Void> shutdown) {
         node.ready().or(shutdown).timeout(limit, Mono.empty()).subscribe(null, failed -> end(), this::end);
         node.selfManaged().ifPresent(SelfManagedGroup::readinessChanged);
-        byList()
-                .ifPresent(group -> Mono.delay(LOOK)
-                        .takeUntilOther(over())
-                        .subscribe(look -> adviseIfNobodyIsListed(group.status())));
+        byList().ifPresent(group ->
+                Mono.delay(LOOK).takeUntilOther(over()).subscribe(look -> adviseIfNobodyIsListed(group.status())));
     }
 
     /** A group that meets in a store has no list, and waits for no other instance. */

@@ -1,6 +1,5 @@
 package io.reactorraft.spring.boot.internal.node;
 
-import io.reactorraft.StoreStatus;
 import io.reactorraft.Alarm;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.Leadership;
@@ -8,6 +7,7 @@ import io.reactorraft.Peer;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.StoreStatus;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
 import io.reactorraft.spring.boot.internal.form.HealthReport;
 import io.reactorraft.spring.boot.internal.form.HealthReport.Status;

@@ -138,7 +138,7 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
                 "reactor-raft.start-timeout",
                 "a bean has waited for the group for " + timeouts.start() + " while it was made: " + reason,
                 (hasStore() ? "Remove that cause" : "Start the other members at the same time")
- + ", or let the bean wait after the start, in an ApplicationRunner."
+                        + ", or let the bean wait after the start, in an ApplicationRunner."
                         + " On a laptop, set " + Form.STANDALONE_PROPERTY + "=true.",
                 null);
     }

@@ -1,9 +1,14 @@
 package io.reactorraft.spring.boot.internal.database;
 
-import io.reactorraft.spring.boot.RaftClientAutoConfiguration;
+import static io.reactorraft.spring.boot.internal.database.TestDatabase.APPLICATION;
+import static io.reactorraft.spring.boot.internal.database.TestDatabase.assertRefused;
+import static io.reactorraft.spring.boot.internal.database.TestDatabase.awaitGroup;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.r2dbc.spi.ConnectionFactories;
 import io.r2dbc.spi.ConnectionFactory;
 import io.reactorraft.spi.GroupStore;
+import io.reactorraft.spring.boot.RaftClientAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.InMemoryGroupStore;
@@ -13,16 +18,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import static io.reactorraft.spring.boot.internal.database.TestDatabase.APPLICATION;
-import static io.reactorraft.spring.boot.internal.database.TestDatabase.assertRefused;
-import static io.reactorraft.spring.boot.internal.database.TestDatabase.awaitGroup;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** In which bean the group meets, and what the property may not be mixed with. */
 class DatabaseChoiceTest {
     private final TestDatabase orders = new TestDatabase();
     private final TestDatabase reports = new TestDatabase();
-    private final ApplicationContextRunner withReports = APPLICATION.withBean("reports", DataSource.class, () -> reports.plain);
+    private final ApplicationContextRunner withReports =
+            APPLICATION.withBean("reports", DataSource.class, () -> reports.plain);
 
     private void assertMeetsInOrders(ApplicationContextRunner application) {
         application.run(TestDatabase::awaitGroup);
@@ -36,8 +38,12 @@ class DatabaseChoiceTest {
 
     @Test
     void ofSeveralDataSourcesThePrimaryOneCounts() {
-        assertRefused(withReports.withBean("orders", DataSource.class, () -> orders.plain), "[reports, orders]", "database-bean");
-        assertMeetsInOrders(withReports.withBean("orders", DataSource.class, () -> orders.plain, bean -> bean.setPrimary(true)));
+        assertRefused(
+                withReports.withBean("orders", DataSource.class, () -> orders.plain),
+                "[reports, orders]",
+                "database-bean");
+        assertMeetsInOrders(
+                withReports.withBean("orders", DataSource.class, () -> orders.plain, bean -> bean.setPrimary(true)));
     }
 
     @Test
@@ -51,10 +57,14 @@ class DatabaseChoiceTest {
     @Test
     void aStoreOfTheApplicationWinsAndHasItsName() {
         GroupStore store = new InMemoryGroupStore();
-        withReports.withBean(GroupStore.class, () -> store).withPropertyValues("spring.application.name=shop").run(context -> {
-            awaitGroup(context);
-            assertThat(store.names("shop/default").collectList().block(Soon.LIMIT)).contains("group");
-        });
+        withReports
+                .withBean(GroupStore.class, () -> store)
+                .withPropertyValues("spring.application.name=shop")
+                .run(context -> {
+                    awaitGroup(context);
+                    assertThat(store.names("shop/default").collectList().block(Soon.LIMIT))
+                            .contains("group");
+                });
     }
 
     @ParameterizedTest
@@ -74,13 +84,16 @@ class DatabaseChoiceTest {
         assertRefused(
                 withReports
                         .withConfiguration(AutoConfigurations.of(RaftClientAutoConfiguration.class))
-                        .withPropertyValues("reactor-raft.servers=127.0.0.1:" + FreePorts.one(), "spring.application.name=shop"),
+                        .withPropertyValues(
+                                "reactor-raft.servers=127.0.0.1:" + FreePorts.one(), "spring.application.name=shop"),
                 "reactor-raft.discovery.database: is for an application with a node",
                 "Remove");
     }
 
     @Test
     void aGroupOfOneNeedsNoDatabase() {
-        APPLICATION.withPropertyValues("reactor-raft.standalone=true").run(context -> assertThat(awaitGroup(context).store()).isEmpty());
+        APPLICATION
+                .withPropertyValues("reactor-raft.standalone=true")
+                .run(context -> assertThat(awaitGroup(context).store()).isEmpty());
     }
 }

@@ -1,5 +1,9 @@
 package io.reactorraft.spring.boot.internal.database;
 
+import static io.reactorraft.spring.boot.internal.database.TestDatabase.APPLICATION;
+import static io.reactorraft.spring.boot.internal.database.TestDatabase.awaitGroup;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.r2dbc.spi.ConnectionFactory;
 import io.reactorraft.Codec;
 import io.reactorraft.GroupBegan;
@@ -32,9 +36,6 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import reactor.core.publisher.Mono;
-import static io.reactorraft.spring.boot.internal.database.TestDatabase.APPLICATION;
-import static io.reactorraft.spring.boot.internal.database.TestDatabase.awaitGroup;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Applications that have the one property, from their start to their stop. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -55,14 +56,17 @@ class GroupInDatabaseTest {
             map(context).put("nails", "7").block(Soon.LIMIT);
         });
         application.run(context -> {
-            assertThat(awaitGroup(context).groups().map(GroupBegan::origin).blockFirst(Soon.LIMIT)).isEqualTo(GroupBegan.Origin.SAVED);
-            assertThat(map(context).get("nails").map(entry -> entry.value()).block(Soon.LIMIT)).isEqualTo("7");
+            assertThat(awaitGroup(context).groups().map(GroupBegan::origin).blockFirst(Soon.LIMIT))
+                    .isEqualTo(GroupBegan.Origin.SAVED);
+            assertThat(map(context).get("nails").map(entry -> entry.value()).block(Soon.LIMIT))
+                    .isEqualTo("7");
             Soon.until("it is up", () -> health(context).status() == HealthReport.Status.UP);
             assertThat(health(context).details().toString()).contains("hasLease=true", "savedAt=");
         });
     }
 
-    record ExhaustsThePool(ObjectProvider<DataSource> jdbc, ObjectProvider<ConnectionFactory> r2dbc) implements InitializingBean {
+    record ExhaustsThePool(ObjectProvider<DataSource> jdbc, ObjectProvider<ConnectionFactory> r2dbc)
+            implements InitializingBean {
         @Override
         public void afterPropertiesSet() throws SQLException {
             for (DataSource pool : jdbc) {
@@ -100,17 +104,23 @@ class GroupInDatabaseTest {
             map(first).put("nails", "7").block(Soon.LIMIT);
             database.over("jdbc").run(second -> {
                 awaitGroup(second);
-                assertThat(map(second).get("nails").map(entry -> entry.value()).block(Soon.LIMIT)).isEqualTo("7");
+                assertThat(map(second).get("nails").map(entry -> entry.value()).block(Soon.LIMIT))
+                        .isEqualTo("7");
             });
         });
-        assertThat(database.sql.queryForObject("select count(*) from information_schema.sessions", Integer.class)).isOne();
+        assertThat(database.sql.queryForObject("select count(*) from information_schema.sessions", Integer.class))
+                .isOne();
     }
 
     @Test
     void eachContextOfATestLeadsAndLeavesNoRows(CapturedOutput log) {
-        ApplicationContextRunner test = database.over("jdbc").withInitializer(context -> TestWithoutGroup.addTo(context.getBeanFactory()));
+        ApplicationContextRunner test =
+                database.over("jdbc").withInitializer(context -> TestWithoutGroup.addTo(context.getBeanFactory()));
         test.run(cached -> test.run(next -> {
-            Soon.until("both lead", () -> cached.getBean(RaftLeadership.class).isLeader() && next.getBean(RaftLeadership.class).isLeader());
+            Soon.until(
+                    "both lead",
+                    () -> cached.getBean(RaftLeadership.class).isLeader()
+                            && next.getBean(RaftLeadership.class).isLeader());
             assertThat(database.groups()).hasSize(2);
         }));
         assertThat(database.groups()).isEmpty();
@@ -120,18 +130,22 @@ class GroupInDatabaseTest {
     @Test
     void theStartWarnsOfWhatDoesHarmInProduction(CapturedOutput log) {
         database.over("jdbc").withBean(RaftLockProvider.class).run(TestDatabase::awaitGroup);
-        assertThat(log).contains("meets in an embedded database", "all unnamed applications", "Keep ShedLock's own table");
+        assertThat(log)
+                .contains("meets in an embedded database", "all unnamed applications", "Keep ShedLock's own table");
     }
 
     @Test
     void aStartWithoutTheDatabaseWaitsAndMakesTheTableLater() throws SQLException {
         SwitchedSource source = new SwitchedSource(database.plain);
         source.goAway();
-        APPLICATION.withBean(DataSource.class, () -> source).withPropertyValues("reactor-raft.discovery.patience=0").run(context -> {
-            awaitWaiting(context);
-            source.isAway = false;
-            awaitGroup(context);
-        });
+        APPLICATION
+                .withBean(DataSource.class, () -> source)
+                .withPropertyValues("reactor-raft.discovery.patience=0")
+                .run(context -> {
+                    awaitWaiting(context);
+                    source.isAway = false;
+                    awaitGroup(context);
+                });
     }
 
     @Test
@@ -140,25 +154,32 @@ class GroupInDatabaseTest {
         SwitchedSource source = new SwitchedSource(database.plain);
         List<LeadershipGranted> grants = new CopyOnWriteArrayList<>();
         ApplicationListener<?> listener = event -> {
-            if (event instanceof PayloadApplicationEvent<?> wrapped && wrapped.getPayload() instanceof LeadershipGranted grant) {
+            if (event instanceof PayloadApplicationEvent<?> wrapped
+                    && wrapped.getPayload() instanceof LeadershipGranted grant) {
                 grants.add(grant);
             }
         };
-        APPLICATION.withBean(DataSource.class, () -> source).withInitializer(context -> context.addApplicationListener(listener)).run(context -> {
-            Soon.until("it leads", () -> grants.size() == 1);
-            source.goAway();
-            awaitWaiting(context);
-            Soon.until("it leads no longer", () -> !context.getBean(RaftLeadership.class).isLeader());
-            source.isAway = false;
-            Soon.until("it leads again", () -> grants.size() == 2);
-            assertThat(grants.get(1)).isEqualTo(grants.get(0));
-        });
+        APPLICATION
+                .withBean(DataSource.class, () -> source)
+                .withInitializer(context -> context.addApplicationListener(listener))
+                .run(context -> {
+                    Soon.until("it leads", () -> grants.size() == 1);
+                    source.goAway();
+                    awaitWaiting(context);
+                    Soon.until(
+                            "it leads no longer",
+                            () -> !context.getBean(RaftLeadership.class).isLeader());
+                    source.isAway = false;
+                    Soon.until("it leads again", () -> grants.size() == 2);
+                    assertThat(grants.get(1)).isEqualTo(grants.get(0));
+                });
     }
 
     private static void awaitWaiting(ApplicationContext context) throws Exception {
         Soon.until("health waits, and says why", () -> {
             HealthReport health = health(context);
-            return health.status() == HealthReport.Status.WAITING && String.valueOf(health.details().get("reason")).contains("switched off");
+            return health.status() == HealthReport.Status.WAITING
+                    && String.valueOf(health.details().get("reason")).contains("switched off");
         });
     }
 

@@ -1,5 +1,8 @@
 package io.reactorraft.spring.boot.internal.database;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.zaxxer.hikari.HikariDataSource;
 import io.r2dbc.pool.ConnectionPool;
 import io.r2dbc.pool.ConnectionPoolConfiguration;
@@ -18,8 +21,6 @@ import org.springframework.r2dbc.connection.DelegatingConnectionFactory;
 import org.springframework.r2dbc.connection.TransactionAwareConnectionFactoryProxy;
 import org.springframework.r2dbc.connection.lookup.AbstractRoutingConnectionFactory;
 import reactor.core.publisher.Mono;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The way past pools and proxies. */
 class SourcesTest {
@@ -47,7 +48,8 @@ class SourcesTest {
         LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy();
         lazy.setTargetDataSource(pool);
         JdbcTemplate own = new JdbcTemplate(JdbcSource.of("pool", new TransactionAwareDataSourceProxy(lazy)));
-        assertThat(own.queryForObject("select current_schema || @stage", String.class)).isEqualTo("SHOPtest");
+        assertThat(own.queryForObject("select current_schema || @stage", String.class))
+                .isEqualTo("SHOPtest");
         assertThat(pool.isRunning()).isFalse();
     }
 
@@ -64,7 +66,8 @@ class SourcesTest {
         pool.setJdbcUrl(null);
         pool.setDataSourceClassName("org.h2.jdbcx.JdbcDataSource");
         pool.addDataSourceProperty("url", database.jdbcUrl);
-        assertThat(new JdbcTemplate(JdbcSource.of("pool", pool)).queryForObject("select 1", Integer.class)).isOne();
+        assertThat(new JdbcTemplate(JdbcSource.of("pool", pool)).queryForObject("select 1", Integer.class))
+                .isOne();
         assertThat(pool.isRunning()).isFalse();
     }
 
@@ -94,8 +97,12 @@ class SourcesTest {
     @Test
     void aReactivePoolIsPassedByUnlessAnUnknownWrapperHasIt() {
         ConnectionFactory driver = ConnectionFactories.get(database.r2dbcUrl);
-        ConnectionPool reactive = new ConnectionPool(ConnectionPoolConfiguration.builder(driver).initialSize(0).maxSize(1).build());
-        assertThat(R2dbcSource.of("pool", new TransactionAwareConnectionFactoryProxy(reactive))).isSameAs(driver);
+        ConnectionPool reactive = new ConnectionPool(ConnectionPoolConfiguration.builder(driver)
+                .initialSize(0)
+                .maxSize(1)
+                .build());
+        assertThat(R2dbcSource.of("pool", new TransactionAwareConnectionFactoryProxy(reactive)))
+                .isSameAs(driver);
         assertThatThrownBy(() -> R2dbcSource.of("pool", new DelegatingConnectionFactory(reactive)))
                 .hasMessageContaining("has only one connection");
         reactive.dispose();

@@ -1,16 +1,22 @@
 package io.reactorraft.spring.boot.internal.database;
 
-import org.flywaydb.core.Flyway;
-import org.mockito.AdditionalAnswers;
+import static io.reactorraft.spring.boot.internal.database.TestDatabase.assertRefused;
+import static io.reactorraft.spring.boot.internal.database.TestDatabase.awaitGroup;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.sql.JdbcGroupStore;
 import io.reactorraft.sql.SqlGroupStore;
 import java.util.concurrent.locks.Lock;
+import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.AdditionalAnswers;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -20,11 +26,6 @@ import org.springframework.boot.autoconfigure.sql.init.SqlInitializationAutoConf
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
-import static io.reactorraft.spring.boot.internal.database.TestDatabase.assertRefused;
-import static io.reactorraft.spring.boot.internal.database.TestDatabase.awaitGroup;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.when;
 
 /** When the table is made, and what a start says without it. */
 class TableSetupTest {
@@ -40,7 +41,8 @@ class TableSetupTest {
         application
                 .withConfiguration(AutoConfigurations.of(SqlInitializationAutoConfiguration.class))
                 .withPropertyValues("spring.sql.init.schema-locations=classpath:io/reactorraft/sql/schema-h2.sql")
-                .withInitializer(context -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
                 .run(TestDatabase::awaitGroup);
     }
 
@@ -49,8 +51,10 @@ class TableSetupTest {
         database.sql.execute("runscript from 'classpath:io/reactorraft/sql/schema-h2.sql'");
         database.sql.execute("create user reader password ''; grant select on reactor_raft to reader");
         assertRefused(
-                database.over("jdbc").withPropertyValues(
-                        "spring.datasource.url=" + database.jdbcUrl.replaceFirst(";.*", ""), "spring.datasource.username=reader"),
+                database.over("jdbc")
+                        .withPropertyValues(
+                                "spring.datasource.url=" + database.jdbcUrl.replaceFirst(";.*", ""),
+                                "spring.datasource.username=reader"),
                 "reactor_raft",
                 "grant ");
     }
@@ -63,7 +67,10 @@ class TableSetupTest {
         StepVerifier.create(new TableSetup(server, DatabaseProperties.Initialization.EMBEDDED, false).firstAttempt())
                 .expectError(InvalidRaftPropertyException.class)
                 .verify(Soon.LIMIT);
-        new TableSetup(server, DatabaseProperties.Initialization.ALWAYS, false).firstAttempt().then(real.close()).block(Soon.LIMIT);
+        new TableSetup(server, DatabaseProperties.Initialization.ALWAYS, false)
+                .firstAttempt()
+                .then(real.close())
+                .block(Soon.LIMIT);
         assertThat(database.groups()).isEmpty();
     }
 

@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot.internal.database;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
@@ -16,12 +18,12 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** An H2 database in memory that outlasts its applications. */
 final class TestDatabase {
     static final ApplicationContextRunner APPLICATION = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class))
+            .withConfiguration(
+                    AutoConfigurations.of(RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class))
             .withPropertyValues("reactor-raft.discovery.database=true");
 
     private final String name = UUID.randomUUID().toString();
@@ -35,11 +37,14 @@ final class TestDatabase {
         return api.equals("jdbc")
                 ? APPLICATION
                         .withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class))
-                        .withPropertyValues("spring.datasource.url=" + jdbcUrl, "spring.datasource.hikari.maximum-pool-size=1")
+                        .withPropertyValues(
+                                "spring.datasource.url=" + jdbcUrl, "spring.datasource.hikari.maximum-pool-size=1")
                 : APPLICATION
                         .withConfiguration(AutoConfigurations.of(R2dbcAutoConfiguration.class))
                         .withPropertyValues(
-                                "spring.r2dbc.url=" + r2dbcUrl, "spring.r2dbc.pool.max-size=1", "spring.r2dbc.pool.initial-size=1");
+                                "spring.r2dbc.url=" + r2dbcUrl,
+                                "spring.r2dbc.pool.max-size=1",
+                                "spring.r2dbc.pool.initial-size=1");
     }
 
     List<String> groups() {

@@ -1,7 +1,5 @@
 package io.reactorraft.spring.boot.internal.leader;
 
-import io.reactorraft.spring.RaftLeadership;
-import io.reactorraft.spring.boot.SettableLeadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
@@ -9,8 +7,10 @@ import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
+import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.RaftIntegrationAutoConfiguration;
 import io.reactorraft.spring.boot.RaftLockRegistryAutoConfiguration;
+import io.reactorraft.spring.boot.SettableLeadership;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.TestMember;
 import io.reactorraft.spring.boot.internal.runs.OwnThreads;
@@ -101,15 +101,18 @@ class LateLossTest {
     @Test
     void aLostLeaseEndsWorkWithinItsTermAndLeadershipReturnsInThatTerm() {
         SettableLeadership leadership = new SettableLeadership();
-        listening(event -> {}).withBean(RaftLeadership.class, () -> leadership).withBean(Jobs.class).run(context -> {
-            leadership.lead(3);
-            Soon.until("it leads", () -> count(LeadershipGranted.class) == 1);
-            loseWithSlowCancels(1, context.getBean(Jobs.class)::ofTheGroup, leadership::loseLeaseSilently);
-            Soon.until("listeners hear of the loss", () -> count(LeadershipRevoked.class) == 1);
-            mayEnd.complete(null);
-            leadership.lead(3);
-            Soon.until("it leads again", () -> count(LeadershipGranted.class) == 2);
-        });
+        listening(event -> {})
+                .withBean(RaftLeadership.class, () -> leadership)
+                .withBean(Jobs.class)
+                .run(context -> {
+                    leadership.lead(3);
+                    Soon.until("it leads", () -> count(LeadershipGranted.class) == 1);
+                    loseWithSlowCancels(1, context.getBean(Jobs.class)::ofTheGroup, leadership::loseLeaseSilently);
+                    Soon.until("listeners hear of the loss", () -> count(LeadershipRevoked.class) == 1);
+                    mayEnd.complete(null);
+                    leadership.lead(3);
+                    Soon.until("it leads again", () -> count(LeadershipGranted.class) == 2);
+                });
     }
 
     @Test
