@@ -1,5 +1,4 @@
 package io.reactorraft.internal.discovery;
-import io.reactorraft.spi.GroupStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
@@ -67,7 +67,10 @@ final class Deployment {
     final Map<String, List<String>> savedFiles = new TreeMap<>();
     final Map<Metric, Long> counts = new EnumMap<>(Metric.class);
     int maxVoters = 3;
-@Nullable GroupStore store;
+
+    @Nullable
+    GroupStore store;
+
     String clusterId = "test";
     Map<String, String> tags = Map.of();
     ReadinessConfig readiness = ReadinessConfig.DEFAULT;

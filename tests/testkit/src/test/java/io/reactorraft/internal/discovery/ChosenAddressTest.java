@@ -1,0 +1,40 @@
+package io.reactorraft.internal.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import org.junit.jupiter.api.Test;
+import reactor.test.StepVerifier;
+
+class ChosenAddressTest {
+
+    @Test
+    void takesTheHostAtWhichTheNodeListens() {
+        StepVerifier.create(ChosenAddress.towards("", "127.0.0.2:7005", 0))
+                .expectNext("127.0.0.2:7005")
+                .verifyComplete();
+    }
+
+    @Test
+    void neverTellsOthersAWildcard() {
+        StepVerifier.create(ChosenAddress.towards("localhost", "0.0.0.0:7005", 0))
+                .assertNext(address -> assertThat(address).endsWith(":7005").doesNotStartWith("0."))
+                .verifyComplete();
+    }
+
+    @Test
+    void leavesATakenPortUnlessThatPortIsSet() throws IOException {
+        URI first = URI.create("tcp://" + ChosenAddress.towards("", null, 0).block());
+        try (ServerSocket taken = new ServerSocket(first.getPort(), 1, InetAddress.getByName(first.getHost()))) {
+            StepVerifier.create(ChosenAddress.towards("", null, 0))
+                    .expectNextMatches(next -> !next.equals(first.getAuthority()))
+                    .verifyComplete();
+            StepVerifier.create(ChosenAddress.towards("", null, taken.getLocalPort()))
+                    .expectNext(first.getAuthority())
+                    .verifyComplete();
+        }
+    }
+}
