@@ -81,10 +81,9 @@ public final class DiscoveryReport {
         return (group.store().isPresent() ? phaseWithStore(status.phase()) : phase(status.phase())) + waits;
     }
 
-    /** Two of the alarms have no subject, since the log puts the instance's id in front. */
+    /** Most of the alarms have no subject, since the log puts the instance's id in front. */
     private static String sentence(Alarm alarm) {
-        boolean lacksSubject = alarm.kind() == Alarm.Kind.NOT_LISTED || alarm.kind() == Alarm.Kind.NOT_FOUNDED;
-        return lacksSubject ? "this instance " + alarm.message() : alarm.message();
+        return alarm.kind() == Alarm.Kind.NO_MAJORITY ? alarm.message() : "this instance " + alarm.message();
     }
 
     private static String phaseWithStore(DiscoveryStatus.Phase phase) {

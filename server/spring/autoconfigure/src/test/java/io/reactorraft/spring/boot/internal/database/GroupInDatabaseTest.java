@@ -98,7 +98,7 @@ class GroupInDatabaseTest {
     }
 
     @Test
-    void instancesOnOneMachineFormOneGroupAndLeaveNoConnection() {
+    void twoInstancesFormOneGroupAndLeaveNoConnection() {
         database.over("jdbc").run(first -> {
             awaitGroup(first);
             map(first).put("nails", "7").block(Soon.LIMIT);

@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot.internal.database;
 
+import io.reactorraft.testkit.FreePorts;
+import org.springframework.boot.test.util.TestPropertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
@@ -24,7 +26,8 @@ final class TestDatabase {
     static final ApplicationContextRunner APPLICATION = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class))
-            .withPropertyValues("reactor-raft.discovery.database=true");
+            .withPropertyValues("reactor-raft.discovery.database=true")
+            .withInitializer(context -> TestPropertyValues.of("reactor-raft.listen=127.0.0.1:" + FreePorts.one()).applyTo(context));
 
     private final String name = UUID.randomUUID().toString();
     final String jdbcUrl = "jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1";
