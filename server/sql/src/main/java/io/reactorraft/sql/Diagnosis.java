@@ -14,7 +14,8 @@ final class Diagnosis {
     private static final int MAX_CAUSES = 16;
 
     /** A password may hold any character, so the rest of the line goes with it. */
-    private static final Pattern SECRET = Pattern.compile("(?i)((?:jdbc|r2dbcs?):\\w+:|(?:password|pwd)\\d?\\s*=|://(?=\\S*:.*@)).*");
+    private static final Pattern SECRET =
+            Pattern.compile("(?i)((?:jdbc|r2dbcs?):\\w+:|(?:password|pwd)\\d?\\s*=|://(?=\\S*:.*@)).*");
 
     private Diagnosis() {}
 
@@ -24,13 +25,17 @@ final class Diagnosis {
             return Mono.error(error);
         }
         return switch (link.faultOf(error)) {
-            case NO_TABLE -> Mono.error(new SchemaException("The table reactor_raft was not found.", link.dialect().createTable(), safe(error)));
-            case NO_RIGHT -> link.query("SELECT CURRENT_USER", List.of(String.class))
-                    .map(rows -> rows.get(0).get(0, String.class).orElseThrow())
-                    .onErrorMap(second -> failure("The database has refused a statement", error))
-                    .flatMap(user -> Mono.error(noRight(link.dialect(), user, error)));
+            case NO_TABLE ->
+                Mono.error(new SchemaException(
+                        "The table reactor_raft was not found.", link.dialect().createTable(), safe(error)));
+            case NO_RIGHT ->
+                link.query("SELECT CURRENT_USER", List.of(String.class))
+                        .map(rows -> rows.get(0).get(0, String.class).orElseThrow())
+                        .onErrorMap(second -> failure("The database has refused a statement", error))
+                        .flatMap(user -> Mono.error(noRight(link.dialect(), user, error)));
             case READ_ONLY -> Mono.error(readOnly(error));
-            case DUPLICATE, CONFLICT, OTHER -> Mono.error(failure("A statement on the table reactor_raft has failed", error));
+            case DUPLICATE, CONFLICT, OTHER ->
+                Mono.error(failure("A statement on the table reactor_raft has failed", error));
         };
     }
 
@@ -44,7 +49,10 @@ final class Diagnosis {
     }
 
     static SchemaException mayNotCreate(Dialect dialect, Throwable error) {
-        return new SchemaException("The table reactor_raft was not found, and this user may not create it.", dialect.createTable(), safe(error));
+        return new SchemaException(
+                "The table reactor_raft was not found, and this user may not create it.",
+                dialect.createTable(),
+                safe(error));
     }
 
     static DatabaseException readOnly(@Nullable Throwable error) {
@@ -54,14 +62,17 @@ final class Diagnosis {
     }
 
     static Throwable noConnection(Throwable error) {
-        return error instanceof UnsupportedOperationException && safe(error) != null ? error : failure("No connection to the database", error);
+        return error instanceof UnsupportedDatabaseException ? error : failure("No connection to the database", error);
     }
 
     private static DatabaseException failure(String what, Throwable error) {
         StringBuilder message = new StringBuilder(what);
         causes(error).forEach(cause -> {
-            String text = SECRET.matcher(Objects.toString(cause.getMessage(), cause.toString())).replaceAll("$1***")
-                    .lines().findFirst().orElse("");
+            String text = SECRET.matcher(Objects.toString(cause.getMessage(), cause.toString()))
+                    .replaceAll("$1***")
+                    .lines()
+                    .findFirst()
+                    .orElse("");
             if (message.indexOf(text) < 0) {
                 message.append(": ").append(text);
             }
@@ -72,8 +83,12 @@ final class Diagnosis {
     /** The error, unless its stack trace could show a password. */
     private static @Nullable Throwable safe(Throwable error) {
         return causes(error)
-                .flatMap(cause -> Stream.concat(Stream.of(cause), Stream.of(cause.getSuppressed()).flatMap(Diagnosis::causes)))
-                .anyMatch(cause -> SECRET.matcher(cause.toString()).find()) ? null : error;
+                        .flatMap(cause -> Stream.concat(
+                                Stream.of(cause),
+                                Stream.of(cause.getSuppressed()).flatMap(Diagnosis::causes)))
+                        .anyMatch(cause -> SECRET.matcher(cause.toString()).find())
+                ? null
+                : error;
     }
 
     private static Stream<Throwable> causes(Throwable error) {

@@ -35,12 +35,15 @@ enum Dialect {
         if (name.equals("h2")) {
             return H2;
         }
-        throw new UnsupportedOperationException("The database is " + product + ". A group can meet only in PostgreSQL, MySQL, MariaDB or H2.");
+        throw new UnsupportedDatabaseException(product);
     }
 
     private static String script(String name) {
         try (InputStream script = Objects.requireNonNull(Dialect.class.getResourceAsStream(name), name)) {
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8).replaceAll("--.*|;", "").replaceAll("\\s+", " ").strip();
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8)
+                    .replaceAll("--.*|;", "")
+                    .replaceAll("\\s+", " ")
+                    .strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -78,7 +81,9 @@ enum Dialect {
     /** Takes the user as {@code CURRENT_USER} gives it. */
     String grant(String user) {
         int at = user.lastIndexOf('@');
-        String grantee = this == MYSQL && at >= 0 ? quote(user.substring(0, at)) + "@" + quote(user.substring(at + 1)) : quote(user);
+        String grantee = this == MYSQL && at >= 0
+                ? quote(user.substring(0, at)) + "@" + quote(user.substring(at + 1))
+                : quote(user);
         return "GRANT SELECT, INSERT, UPDATE, DELETE ON reactor_raft TO " + grantee;
     }
 
@@ -89,30 +94,33 @@ enum Dialect {
 
     Fault faultOf(@Nullable String sqlState, int code) {
         return switch (this) {
-            case POSTGRESQL -> switch (String.valueOf(sqlState)) {
-                case "42P01" -> Fault.NO_TABLE;
-                case "42501" -> Fault.NO_RIGHT;
-                case "23505", "42P07", "42710" -> Fault.DUPLICATE;
-                case "40001", "40P01" -> Fault.CONFLICT;
-                case "25006" -> Fault.READ_ONLY;
-                default -> Fault.OTHER;
-            };
-            case MYSQL -> switch (code) {
-                case 1146 -> Fault.NO_TABLE;
-                case 1142, 1143 -> Fault.NO_RIGHT;
-                case 1062 -> Fault.DUPLICATE;
-                case 1020, 1213 -> Fault.CONFLICT;
-                case 1290, 1792, 1836 -> Fault.READ_ONLY;
-                default -> Fault.OTHER;
-            };
-            case H2 -> switch (code) {
-                case 42102, 42103, 42104 -> Fault.NO_TABLE;
-                case 90096 -> Fault.NO_RIGHT;
-                case 23505, 42101 -> Fault.DUPLICATE;
-                case 40001, 90131 -> Fault.CONFLICT;
-                case 90097 -> Fault.READ_ONLY;
-                default -> Fault.OTHER;
-            };
+            case POSTGRESQL ->
+                switch (String.valueOf(sqlState)) {
+                    case "42P01" -> Fault.NO_TABLE;
+                    case "42501" -> Fault.NO_RIGHT;
+                    case "23505", "42P07", "42710" -> Fault.DUPLICATE;
+                    case "40001", "40P01" -> Fault.CONFLICT;
+                    case "25006" -> Fault.READ_ONLY;
+                    default -> Fault.OTHER;
+                };
+            case MYSQL ->
+                switch (code) {
+                    case 1146 -> Fault.NO_TABLE;
+                    case 1142, 1143 -> Fault.NO_RIGHT;
+                    case 1062 -> Fault.DUPLICATE;
+                    case 1020, 1213 -> Fault.CONFLICT;
+                    case 1290, 1792, 1836 -> Fault.READ_ONLY;
+                    default -> Fault.OTHER;
+                };
+            case H2 ->
+                switch (code) {
+                    case 42102, 42103, 42104 -> Fault.NO_TABLE;
+                    case 90096 -> Fault.NO_RIGHT;
+                    case 23505, 42101 -> Fault.DUPLICATE;
+                    case 40001, 90131 -> Fault.CONFLICT;
+                    case 90097 -> Fault.READ_ONLY;
+                    default -> Fault.OTHER;
+                };
         };
     }
 }

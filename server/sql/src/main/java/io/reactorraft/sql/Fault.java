@@ -1,6 +1,5 @@
 package io.reactorraft.sql;
 
-
 /** Why a statement has failed. */
 enum Fault {
     NO_TABLE,
@@ -9,10 +8,5 @@ enum Fault {
     /** The database has rolled the statement back in favour of another. */
     CONFLICT,
     READ_ONLY,
-    OTHER;
-
-    /** Whether the connection is known to be of further use. After a failover only a new connection finds the new primary. */
-    boolean keepsConnection() {
-        return this != READ_ONLY && this != OTHER;
-    }
+    OTHER
 }

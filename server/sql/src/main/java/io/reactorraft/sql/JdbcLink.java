@@ -6,6 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,13 +17,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /** A connection of JDBC. Thread-safe: a statement holds the monitor, so a busy connection never goes back to its pool. */
 final class JdbcLink implements Link {
 
-    private static final Pattern HOST = Pattern.compile("^[\\w:+-]+//(?:[^/?;]*@)?(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]+))(?::\\d+)?(?:[,/?;]|$)");
+    /** MariaDB's driver cannot abort a read, so this frees its thread and its place in the pool. */
+    private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Pattern HOST =
+            Pattern.compile("^[\\w:+-]+//(?:[^/?;]*@)?(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]+))(?::\\d+)?(?:[,/?;]|$)");
 
     private final Connection connection;
     private final StoreThreads threads;
@@ -38,7 +42,7 @@ final class JdbcLink implements Link {
         host = hostOf(String.valueOf(connection.getMetaData().getURL()));
         try {
             int timeout = connection.getNetworkTimeout();
-            connection.setNetworkTimeout(Runnable::run, (int) KeptConnection.TIMEOUT.toMillis());
+            connection.setNetworkTimeout(Runnable::run, (int) NETWORK_TIMEOUT.toMillis());
             restore.push(() -> connection.setNetworkTimeout(Runnable::run, timeout));
         } catch (SQLFeatureNotSupportedException e) {
             // The timeout only frees a thread that aborting has not freed.
@@ -53,19 +57,9 @@ final class JdbcLink implements Link {
         }
     }
 
-    static Connector connector(DataSource source, StoreThreads threads) {
+    static Mono<Link> connector(DataSource source, StoreThreads threads) {
         Objects.requireNonNull(source, "dataSource");
-        return (connected, failed) -> {
-            threads.connecting().execute(() -> {
-                try {
-                    connected.accept(open(source, threads));
-                } catch (SQLException | RuntimeException | LinkageError e) {
-                    failed.accept(e);
-                }
-            });
-            // JDBC cannot end an attempt.
-            return Disposables.disposed();
-        };
+        return threads.call(() -> open(source, threads));
     }
 
     private static Link open(DataSource source, StoreThreads threads) throws SQLException {
@@ -117,7 +111,8 @@ final class JdbcLink implements Link {
         List<Optional<Object>> values = new ArrayList<>();
         for (Class<?> type : columns) {
             int column = values.size() + 1;
-            values.add(Optional.ofNullable(type == byte[].class ? result.getBytes(column) : result.getObject(column, type)));
+            values.add(Optional.ofNullable(
+                    type == byte[].class ? result.getBytes(column) : result.getObject(column, type)));
         }
         return new Row(values);
     }
@@ -166,9 +161,11 @@ final class JdbcLink implements Link {
 
     private Mono<Void> attempt(Step step) {
         return threads.call(() -> {
-            step.run();
-            return true;
-        }).onErrorComplete().then();
+                    step.run();
+                    return true;
+                })
+                .onErrorComplete()
+                .then();
     }
 
     private interface Step {

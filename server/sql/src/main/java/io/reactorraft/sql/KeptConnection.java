@@ -4,16 +4,12 @@ import io.reactorraft.spi.GroupStore;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
-import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
@@ -29,7 +25,7 @@ final class KeptConnection {
     /** Calls that wait or run. */
     static final int MAX_CALLS = 256;
 
-    /** For a call that nobody cancels, and for an attempt to connect. Pools give up after 30 s, and their message tells more than ours. */
+    /** For a call that nobody cancels. Pools give up after 30 s, and their message tells more than ours. */
     static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     /** A cancelled statement, or the test of a connection, may take this long before it costs the connection. */
@@ -38,24 +34,30 @@ final class KeptConnection {
     /** A connection that was idle for longer is tested first. A leader's renewals come more often, and need no test. */
     static final Duration MAX_IDLE = Duration.ofSeconds(2);
 
-    /** While calls wait, an attempt to connect is joined by another after this time. With the timeout, this bounds the attempts. */
+    /** While calls wait, an attempt to connect is joined by another after this time. */
     static final Duration CONNECT_INTERVAL = Duration.ofSeconds(2);
 
-    private final Link.Connector connector;
+    /** Unanswered attempts. None is cancelled: JDBC has no way, and drivers of R2DBC lose the connection that is on its way. */
+    static final int MAX_ATTEMPTS = 64;
+
+    /** Further attempts are a {@link #TIMEOUT} apart, so that a server which is silent for half an hour does not use them all up. */
+    static final int QUICK_ATTEMPTS = 16;
+
+    private final Mono<Link> connector;
     private final Scheduler serial;
     private final AtomicInteger calls = new AtomicInteger();
     private final Deque<Call<?>> waiting = new ArrayDeque<>();
-    private final Set<Disposable> attempts = new HashSet<>();
     private final Sinks.Empty<Void> released = Sinks.empty();
 
     private @Nullable Link link;
     private @Nullable Call<?> running;
-    private @Nullable Disposable youngAttempt;
+    private @Nullable Disposable connectPause;
+    private int attempts;
     private long lastUsedNanos;
     private int closingLinks;
     private boolean closed;
 
-    KeptConnection(Link.Connector connector, Scheduler serial) {
+    KeptConnection(Mono<Link> connector, Scheduler serial) {
         this.connector = connector;
         this.serial = serial;
     }
@@ -69,9 +71,14 @@ final class KeptConnection {
             }
             Call<T> call = new Call<>(work);
             post(() -> waiting.add(call));
-            return call.result.asMono()
+            return call.result
+                    .asMono()
                     .doOnCancel(() -> post(call::cancel))
-                    .timeout(TIMEOUT, Mono.error(() -> new DatabaseException("The database or its pool has not answered for " + TIMEOUT.toSeconds() + " s.")), serial)
+                    .timeout(
+                            TIMEOUT,
+                            Mono.error(() -> new DatabaseException(
+                                    "The database or its pool has not answered for " + TIMEOUT.toSeconds() + " s.")),
+                            serial)
                     .doFinally(signal -> calls.decrementAndGet());
         });
     }
@@ -80,7 +87,7 @@ final class KeptConnection {
         return Mono.defer(() -> {
             post(() -> {
                 closed = true;
-                attempts.forEach(Disposable::dispose);
+                endConnectPause();
                 if (running != null) {
                     running.result.tryEmitError(closedError());
                     running.cancel();
@@ -108,6 +115,7 @@ final class KeptConnection {
             } else if (now() - lastUsedNanos > MAX_IDLE.toNanos()) {
                 Call<?> test = new Call<>(idle -> idle.query("SELECT 1", List.of()));
                 test.run(link);
+                // Nobody waits for the test, so it has the grace of a cancelled call.
                 test.cancel();
             } else {
                 waiting.remove().run(link);
@@ -116,28 +124,23 @@ final class KeptConnection {
     }
 
     private void connect() {
-        if (youngAttempt != null) {
+        if (connectPause != null) {
             return;
         }
-        Disposable.Composite attempt = Disposables.composite();
-        youngAttempt = attempt;
-        attempts.add(attempt);
-        attempt.add(postAfter(CONNECT_INTERVAL.toNanos(), () -> youngAttempt = null));
-        attempt.add(postAfter(TIMEOUT.toNanos(), () -> end(attempt)));
-        Consumer<Throwable> failed = error -> post(() -> {
-            if (end(attempt) && link == null) {
-                failWaiting(Diagnosis.noConnection(error));
-            }
-        });
-        try {
-            attempt.add(connector.connect(arrived -> post(() -> adopt(attempt, arrived)), failed));
-        } catch (RuntimeException e) {
-            failed.accept(e);
+        if (attempts == MAX_ATTEMPTS) {
+            failWaiting(new DatabaseException(MAX_ATTEMPTS
+                    + " attempts to connect to the database have no answer. Give the driver or its pool a timeout."));
+            return;
         }
+        attempts++;
+        connectPause = postAfter(
+                (attempts < QUICK_ATTEMPTS ? CONNECT_INTERVAL : TIMEOUT).toNanos(), () -> connectPause = null);
+        connector.subscribe(arrived -> post(() -> connected(arrived)), error -> post(() -> notConnected(error)));
     }
 
-    private void adopt(Disposable attempt, Link arrived) {
-        end(attempt);
+    private void connected(Link arrived) {
+        attempts--;
+        endConnectPause();
         if (link == null && !closed) {
             link = arrived;
             lastUsedNanos = now();
@@ -146,13 +149,19 @@ final class KeptConnection {
         }
     }
 
-    /** Whether the attempt still counted. */
-    private boolean end(Disposable attempt) {
-        attempt.dispose();
-        if (attempt.equals(youngAttempt)) {
-            youngAttempt = null;
+    private void notConnected(Throwable error) {
+        attempts--;
+        endConnectPause();
+        if (link == null) {
+            failWaiting(Diagnosis.noConnection(error));
         }
-        return attempts.remove(attempt);
+    }
+
+    private void endConnectPause() {
+        if (connectPause != null) {
+            connectPause.dispose();
+            connectPause = null;
+        }
     }
 
     private void dropLink(Function<Link, Mono<Void>> how) {
@@ -184,10 +193,13 @@ final class KeptConnection {
     }
 
     private Disposable postAfter(long nanos, Runnable change) {
-        return serial.schedule(() -> {
-            change.run();
-            advance();
-        }, Math.max(0, nanos), TimeUnit.NANOSECONDS);
+        return serial.schedule(
+                () -> {
+                    change.run();
+                    advance();
+                },
+                Math.max(0, nanos),
+                TimeUnit.NANOSECONDS);
     }
 
     private long now() {
@@ -207,15 +219,17 @@ final class KeptConnection {
         void run(Link on) {
             running = this;
             beganNanos = now();
-            Mono.defer(() -> work.apply(on)).singleOptional().subscribe(
-                    value -> post(() -> {
-                        finish(true);
-                        value.ifPresentOrElse(result::tryEmitValue, result::tryEmitEmpty);
-                    }),
-                    error -> post(() -> {
-                        finish(error instanceof SchemaException);
-                        result.tryEmitError(error);
-                    }));
+            Mono.defer(() -> work.apply(on))
+                    .singleOptional()
+                    .subscribe(
+                            value -> post(() -> {
+                                finish(true);
+                                value.ifPresentOrElse(result::tryEmitValue, result::tryEmitEmpty);
+                            }),
+                            error -> post(() -> {
+                                finish(error instanceof SchemaException);
+                                result.tryEmitError(error);
+                            }));
         }
 
         void cancel() {

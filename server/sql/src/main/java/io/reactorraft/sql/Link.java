@@ -2,8 +2,6 @@ package io.reactorraft.sql;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /** One connection in auto-commit mode, of either API. It runs one statement at a time. No method blocks. */
@@ -34,12 +32,5 @@ interface Link {
         <T> Optional<T> get(int column, Class<T> type) {
             return columns.get(column).map(type::cast);
         }
-    }
-
-    /** Where connections come from. */
-    interface Connector {
-
-        /** Begins one attempt. Disposing asks the attempt to end; a connection that arrives all the same is still handed over. */
-        Disposable connect(Consumer<Link> connected, Consumer<Throwable> failed);
     }
 }

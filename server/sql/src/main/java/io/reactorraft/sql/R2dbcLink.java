@@ -11,12 +11,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.reactivestreams.Publisher;
-import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -39,31 +37,24 @@ final class R2dbcLink implements Link {
         dirtyReads = IsolationLevel.READ_UNCOMMITTED.equals(connection.getTransactionIsolationLevel());
     }
 
-    static Connector connector(ConnectionFactory factory, StoreThreads threads) {
+    static Mono<Link> connector(ConnectionFactory factory, StoreThreads threads) {
         Objects.requireNonNull(factory, "connectionFactory");
-        // No attempt is cancelled: drivers and pools then lose the connection that is on its way.
-        Semaphore attempts = new Semaphore(StoreThreads.MAX_THREADS);
-        Mono<Link> attempt = Mono.defer(() -> attempts.tryAcquire()
-                ? open(factory, threads).doFinally(signal -> attempts.release())
-                : Mono.error(new DatabaseException(StoreThreads.MAX_THREADS + " earlier attempts still wait in the driver or its pool.")));
-        return (connected, failed) -> {
-            threads.connecting().execute(() -> attempt.subscribe(connected, failed));
-            return Disposables.disposed();
-        };
-    }
-
-    private static Mono<Link> open(ConnectionFactory factory, StoreThreads threads) {
-        return Flux.<Connection>defer(() -> Flux.from(factory.create())).single()
-                .flatMap(connection -> threads.call(() -> new R2dbcLink(connection, dialectOf(factory, connection), threads))
-                        .flatMap(link -> link.configure(true, IsolationLevel.READ_COMMITTED).<Link>thenReturn(link))
-                        .onErrorResume(error -> Mono.from(connection.close()).onErrorComplete().then(Mono.error(error))));
+        // Mono.from would cancel the factory at its first connection.
+        return threads.subscribe(Flux.<Connection>defer(() -> Flux.from(factory.create()))
+                        .single())
+                .flatMap(connection -> threads.call(
+                                () -> new R2dbcLink(connection, dialectOf(factory, connection), threads))
+                        .flatMap(link -> link.configure(true, IsolationLevel.READ_COMMITTED)
+                                .<Link>thenReturn(link))
+                        .onErrorResume(error ->
+                                Mono.from(connection.close()).onErrorComplete().then(Mono.error(error))));
     }
 
     /** As its product, MySQL's driver gives the comment of the server's build, such as "Source distribution". */
     private static Dialect dialectOf(ConnectionFactory factory, Connection connection) {
         try {
             return Dialect.of(connection.getMetadata().getDatabaseProductName());
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedDatabaseException e) {
             return Dialect.of(factory.getMetadata().getName());
         }
     }
@@ -85,14 +76,16 @@ final class R2dbcLink implements Link {
 
     @Override
     public Mono<Long> update(String sql, Object... parameters) {
-        return threads.subscribe(execute(sql, parameters).concatMap(Result::getRowsUpdated).reduce(0L, Long::sum));
+        return threads.subscribe(
+                execute(sql, parameters).concatMap(Result::getRowsUpdated).reduce(0L, Long::sum));
     }
 
     @Override
     public Mono<List<Row>> query(String sql, List<Class<?>> columns, Object... parameters) {
         return threads.subscribe(execute(sql, parameters)
                 .concatMap(result -> result.map((row, metadata) -> new Row(IntStream.range(0, columns.size())
-                        .mapToObj(i -> Optional.<Object>ofNullable(row.get(i, columns.get(i)))).toList())))
+                        .mapToObj(i -> Optional.<Object>ofNullable(row.get(i, columns.get(i))))
+                        .toList())))
                 .collectList());
     }
 
@@ -100,7 +93,9 @@ final class R2dbcLink implements Link {
         return Flux.defer(() -> {
             AtomicInteger markers = new AtomicInteger();
             Statement statement = connection.createStatement(
-                    dialect == Dialect.MYSQL ? sql : MARKER.matcher(sql).replaceAll(marker -> "\\$" + markers.incrementAndGet()));
+                    dialect == Dialect.MYSQL
+                            ? sql
+                            : MARKER.matcher(sql).replaceAll(marker -> "\\$" + markers.incrementAndGet()));
             for (int i = 0; i < parameters.length; i++) {
                 statement.bind(i, parameters[i]);
             }
@@ -110,27 +105,36 @@ final class R2dbcLink implements Link {
 
     @Override
     public Fault faultOf(Throwable error) {
-        return error instanceof R2dbcException sql ? dialect.faultOf(sql.getSqlState(), sql.getErrorCode()) : Fault.OTHER;
+        return error instanceof R2dbcException sql
+                ? dialect.faultOf(sql.getSqlState(), sql.getErrorCode())
+                : Fault.OTHER;
     }
 
     @Override
     public Mono<Void> release() {
-        return threads.subscribe(briefly(configure(false, IsolationLevel.READ_UNCOMMITTED)).then(run(connection::close)));
+        return threads.subscribe(
+                briefly(configure(false, IsolationLevel.READ_UNCOMMITTED)).then(run(connection::close)));
     }
 
     @Override
     public Mono<Void> abort() {
         return threads.subscribe(Mono.defer(() -> {
-            // A pool drops a connection that comes back closed.
+            // A pool drops a connection that comes back closed. MySQL's driver closes only after its statement has
+            // ended,
+            // and until then the pool would hand the connection to the application.
             Connection physical = unwrap(connection);
             return briefly(run(() -> cancelStatement(physical)))
-                    .then(briefly(run(physical::close)))
+                    .then(run(physical::close).onErrorComplete())
                     .then(physical.equals(connection) ? Mono.empty() : run(connection::close));
         }));
     }
 
     private static Connection unwrap(Connection outer) {
-        return outer instanceof Wrapped<?> wrapped && wrapped.unwrap() instanceof Connection inner && !inner.equals(outer) ? unwrap(inner) : outer;
+        return outer instanceof Wrapped<?> wrapped
+                        && wrapped.unwrap() instanceof Connection inner
+                        && !inner.equals(outer)
+                ? unwrap(inner)
+                : outer;
     }
 
     /** PostgreSQL keeps the session of a statement that waits for a lock, even if the socket is closed. R2DBC has no call to cancel it. */
@@ -144,7 +148,8 @@ final class R2dbcLink implements Link {
     }
 
     private Mono<Void> run(Callable<Publisher<?>> step) {
-        return threads.subscribe(Mono.fromCallable(step).flatMap(publisher -> Flux.from(publisher).then()));
+        return threads.subscribe(Mono.fromCallable(step)
+                .flatMap(publisher -> Flux.from(publisher).then()));
     }
 
     private Mono<Void> briefly(Mono<Void> step) {

@@ -15,13 +15,12 @@ import reactor.core.scheduler.Schedulers;
 /** The threads of one store. They inherit no transaction or routing key from a caller, and end by themselves when idle. Thread-safe. */
 final class StoreThreads {
 
-    /** Threads that connect, and as many that use connections. More than one is busy only while a driver hangs. */
-    static final int MAX_THREADS = 32;
+    /** Threads that call the driver. More than one is busy only while the driver hangs. */
+    static final int MAX_THREADS = KeptConnection.MAX_ATTEMPTS + 32;
 
     private static final int IDLE_SECONDS = 5;
 
     private final Scheduler serial;
-    private final Executor connecting = pool("reactor-raft-sql-connect");
     private final Executor driver = pool("reactor-raft-sql-driver");
 
     StoreThreads() {
@@ -35,10 +34,6 @@ final class StoreThreads {
     /** One thread, which never calls a driver. */
     Scheduler serial() {
         return serial;
-    }
-
-    Executor connecting() {
-        return connecting;
     }
 
     /** Runs work that may block. Cancelling does not interrupt it, since an interrupt closes the file of an embedded database. */
@@ -56,9 +51,12 @@ final class StoreThreads {
     }
 
     private static Executor pool(String name) {
-        return new ThreadPoolExecutor(0, MAX_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named(name), (task, pool) -> {
-            throw new DatabaseException(MAX_THREADS + " earlier calls still wait in the driver. Give the driver a connect timeout and a socket timeout.");
-        });
+        return new ThreadPoolExecutor(
+                0, MAX_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named(name), (task, pool) -> {
+                    throw new DatabaseException(
+                            MAX_THREADS
+                                    + " earlier calls still wait in the driver. Give the driver a connect timeout and a socket timeout.");
+                });
     }
 
     private static ThreadFactory named(String name) {

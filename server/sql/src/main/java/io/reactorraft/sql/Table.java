@@ -1,6 +1,5 @@
 package io.reactorraft.sql;
 
-import io.reactorraft.spi.GroupStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -17,11 +16,12 @@ abstract class Table implements SqlGroupStore {
     static final int MAX_RETRIES = 5;
 
     private static final String KEY = "group_name = ? AND record_name = ?";
-    private static final String NO_ROWS = "SELECT group_name, record_name, version, content FROM reactor_raft WHERE 1 = 0";
+    private static final String NO_ROWS =
+            "SELECT group_name, record_name, version, content FROM reactor_raft WHERE 1 = 0";
 
     private final KeptConnection connection;
 
-    Table(Function<StoreThreads, Link.Connector> connector) {
+    Table(Function<StoreThreads, Mono<Link>> connector) {
         StoreThreads threads = new StoreThreads();
         connection = new KeptConnection(connector.apply(threads), threads.serial());
     }
@@ -30,28 +30,47 @@ abstract class Table implements SqlGroupStore {
     public Mono<Versioned> read(String group, String name) {
         return call(link -> {
             Dialect dialect = link.dialect();
-            return link.query(dialect.select("version, content", KEY), List.of(String.class, Long.class, byte[].class), dialect.encode(group), dialect.encode(name))
+            return link.query(
+                            dialect.select("version, content", KEY),
+                            List.of(String.class, Long.class, byte[].class),
+                            dialect.encode(group),
+                            dialect.encode(name))
                     .map(rows -> requirePrimary(rows).get(0))
                     .flatMap(row -> Mono.justOrEmpty(row.get(1, Long.class))
-                            .map(version -> new Versioned(version, ByteBuffer.wrap(row.get(2, byte[].class).orElseThrow()))));
+                            .map(version -> new Versioned(
+                                    version,
+                                    ByteBuffer.wrap(row.get(2, byte[].class).orElseThrow()))));
         });
     }
 
     @Override
     public Mono<Boolean> replace(String group, String name, long expectedVersion, Versioned next) {
         // MySQL without its strict mode would cut what is too long.
-        if (group.length() > MAX_GROUP_LENGTH || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_LENGTH || next.value().remaining() > MAX_VALUE_BYTES) {
-            return Mono.error(new IllegalArgumentException("The record " + name + " of " + group + " exceeds a limit of GroupStore"));
+        if (group.length() > MAX_GROUP_LENGTH
+                || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_LENGTH
+                || next.value().remaining() > MAX_VALUE_BYTES) {
+            return Mono.error(new IllegalArgumentException(
+                    "The record " + name + " of " + group + " exceeds a limit of GroupStore"));
         }
         return call(link -> {
             Dialect dialect = link.dialect();
             byte[] content = new byte[next.value().remaining()];
             next.value().get(content);
             Mono<Long> changed = expectedVersion == ABSENT
-                    ? link.update(dialect.insert(), next.version(), content, dialect.encode(group), dialect.encode(name))
+                    ? link.update(
+                                    dialect.insert(),
+                                    next.version(),
+                                    content,
+                                    dialect.encode(group),
+                                    dialect.encode(name))
                             .onErrorReturn(is(link, Fault.DUPLICATE), 0L)
-                    : link.update("UPDATE reactor_raft SET version = ?, content = ? WHERE " + KEY + " AND version = ?",
-                            next.version(), content, dialect.encode(group), dialect.encode(name), expectedVersion);
+                    : link.update(
+                            "UPDATE reactor_raft SET version = ?, content = ? WHERE " + KEY + " AND version = ?",
+                            next.version(),
+                            content,
+                            dialect.encode(group),
+                            dialect.encode(name),
+                            expectedVersion);
             return changed.map(rows -> rows > 0);
         });
     }
@@ -63,13 +82,23 @@ abstract class Table implements SqlGroupStore {
 
     private static Mono<List<String>> namesOf(Link link, String group) {
         Dialect dialect = link.dialect();
-        return link.query(dialect.select("record_name", "group_name = ?"), List.of(String.class, dialect.nameType()), dialect.encode(group))
-                .map(rows -> requirePrimary(rows).stream().flatMap(row -> row.get(1, Object.class).stream()).map(dialect::decode).toList());
+        return link.query(
+                        dialect.select("record_name", "group_name = ?"),
+                        List.of(String.class, dialect.nameType()),
+                        dialect.encode(group))
+                .map(rows -> requirePrimary(rows).stream()
+                        .flatMap(row -> row.get(1, Object.class).stream())
+                        .map(dialect::decode)
+                        .toList());
     }
 
     @Override
     public Mono<Void> remove(String group, String name) {
-        return call(link -> link.update("DELETE FROM reactor_raft WHERE " + KEY, link.dialect().encode(group), link.dialect().encode(name)).then());
+        return call(link -> link.update(
+                        "DELETE FROM reactor_raft WHERE " + KEY,
+                        link.dialect().encode(group),
+                        link.dialect().encode(name))
+                .then());
     }
 
     @Override
@@ -80,18 +109,25 @@ abstract class Table implements SqlGroupStore {
     @Override
     public Mono<Void> createTable() {
         // Even with IF NOT EXISTS, creating needs a right, and can lose a race.
-        return call(link -> link.query(NO_ROWS, List.of()).then()
-                .onErrorResume(is(link, Fault.NO_TABLE), missing -> link.update(link.dialect().createTable())
-                        .then()
-                        .onErrorResume(refusal -> link.query(NO_ROWS, List.of()).then().onErrorMap(stillMissing -> refusal))
-                        .onErrorMap(is(link, Fault.NO_RIGHT), refusal -> Diagnosis.mayNotCreate(link.dialect(), refusal))));
+        return call(link -> link.query(NO_ROWS, List.of())
+                .then()
+                .onErrorResume(
+                        is(link, Fault.NO_TABLE),
+                        missing -> link.update(link.dialect().createTable())
+                                .then()
+                                .onErrorResume(refusal ->
+                                        link.query(NO_ROWS, List.of()).then().onErrorMap(stillMissing -> refusal))
+                                .onErrorMap(
+                                        is(link, Fault.NO_RIGHT),
+                                        refusal -> Diagnosis.mayNotCreate(link.dialect(), refusal))));
     }
 
     @Override
     public Mono<Void> check() {
         return call(link -> namesOf(link, "")
                 .then(link.update("INSERT INTO reactor_raft (group_name, record_name, version, content) " + NO_ROWS))
-                .then(link.update("UPDATE reactor_raft SET version = version, content = content WHERE " + "group_name = '' AND 1 = 0"))
+                .then(link.update(
+                        "UPDATE reactor_raft SET version = version, content = content WHERE group_name = '' AND 1 = 0"))
                 .then(link.update("DELETE FROM reactor_raft WHERE group_name = '' AND 1 = 0"))
                 .then());
     }
@@ -99,7 +135,10 @@ abstract class Table implements SqlGroupStore {
     @Override
     public Mono<Boolean> isEmbedded() {
         return call(link -> link.dialect() == Dialect.H2
-                ? link.query("SELECT 1 FROM INFORMATION_SCHEMA.SESSIONS WHERE SESSION_ID = SESSION_ID() AND SERVER IS NULL", List.of()).map(rows -> !rows.isEmpty())
+                ? link.query(
+                                "SELECT 1 FROM INFORMATION_SCHEMA.SESSIONS WHERE SESSION_ID = SESSION_ID() AND SERVER IS NULL",
+                                List.of())
+                        .map(rows -> !rows.isEmpty())
                 : Mono.just(false));
     }
 
@@ -109,8 +148,11 @@ abstract class Table implements SqlGroupStore {
     }
 
     private <T> Mono<T> call(Function<Link, Mono<T>> statement) {
-        return connection.call(link -> statement.apply(link)
-                .retryWhen(Retry.max(MAX_RETRIES).filter(is(link, Fault.CONFLICT)).onRetryExhaustedThrow((retry, last) -> last.failure()))
+        return connection.call(link -> statement
+                .apply(link)
+                .retryWhen(Retry.max(MAX_RETRIES)
+                        .filter(is(link, Fault.CONFLICT))
+                        .onRetryExhaustedThrow((retry, last) -> last.failure()))
                 .onErrorResume(error -> Diagnosis.explain(link, error)));
     }
 

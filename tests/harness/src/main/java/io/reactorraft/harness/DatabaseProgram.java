@@ -30,7 +30,8 @@ interface DatabaseProgram {
 
     /** The folder below which the package lies, to judge by one of its files. */
     static Path rootOf(String debianPackage, Predicate<Path> hasProgram) {
-        Path root = Path.of(System.getenv().getOrDefault("REACTOR_RAFT_DATABASES", "/")).toAbsolutePath();
+        Path root = Path.of(System.getenv().getOrDefault("REACTOR_RAFT_DATABASES", "/"))
+                .toAbsolutePath();
         return Stream.of(root, Path.of("/")).filter(hasProgram).findFirst().orElseGet(() -> {
             String message = "This test needs the package " + debianPackage;
             if (Boolean.parseBoolean(System.getenv("CI"))) {
@@ -44,9 +45,14 @@ interface DatabaseProgram {
     static ProcessBuilder command(Path root, List<String> words) {
         ProcessBuilder command = new ProcessBuilder(words);
         if (root.getParent() != null) {
-            command.environment().put("LD_LIBRARY_PATH", Stream.of("lib", "usr/lib")
-                    .flatMap(lib -> children(root.resolve(lib)))
-                    .map(Path::toString).filter(folder -> folder.contains("-linux-")).collect(Collectors.joining(":")));
+            command.environment()
+                    .put(
+                            "LD_LIBRARY_PATH",
+                            Stream.of("lib", "usr/lib")
+                                    .flatMap(lib -> children(root.resolve(lib)))
+                                    .map(Path::toString)
+                                    .filter(folder -> folder.contains("-linux-"))
+                                    .collect(Collectors.joining(":")));
         }
         return command;
     }

@@ -112,7 +112,9 @@ public final class DatabaseServer implements AutoCloseable {
         process = null;
         if (running != null && running.isAlive()) {
             unchecked(() -> {
-                new ProcessBuilder("sh", "-c", "kill -" + program.stopSignal() + " " + running.pid()).start().waitFor();
+                new ProcessBuilder("sh", "-c", "kill -" + program.stopSignal() + " " + running.pid())
+                        .start()
+                        .waitFor();
                 if (!running.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                     running.destroyForcibly().waitFor();
                 }
@@ -128,7 +130,10 @@ public final class DatabaseServer implements AutoCloseable {
 
     private Process launch(ProcessBuilder command) throws IOException {
         command.environment().put("LC_ALL", "C");
-        return command.directory(folder.toFile()).redirectErrorStream(true).redirectOutput(logFile().toFile()).start();
+        return command.directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(logFile().toFile())
+                .start();
     }
 
     private String log() throws IOException {
@@ -139,7 +144,8 @@ public final class DatabaseServer implements AutoCloseable {
     private static int freePort() {
         Random random = new Random();
         for (int attempt = 1; ; attempt++) {
-            try (ServerSocket socket = new ServerSocket(random.nextInt(2000, 7000), 1, InetAddress.getLoopbackAddress())) {
+            try (ServerSocket socket =
+                    new ServerSocket(random.nextInt(2000, 7000), 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (IOException taken) {
                 if (attempt == 100) {

@@ -16,11 +16,14 @@ final class PostgresProgram implements DatabaseProgram {
     private static final int NOBODY = 65534;
 
     private final boolean asRoot = "root".equals(System.getProperty("user.name"));
-    private final Path root = DatabaseProgram.rootOf("postgresql", folder -> programsBelow(folder).isPresent());
+    private final Path root =
+            DatabaseProgram.rootOf("postgresql", folder -> programsBelow(folder).isPresent());
 
     private static Optional<Path> programsBelow(Path root) {
-        return DatabaseProgram.children(root.resolve("usr/lib/postgresql")).map(version -> version.resolve("bin"))
-                .filter(bin -> Files.exists(bin.resolve("postgres"))).max(Comparator.naturalOrder());
+        return DatabaseProgram.children(root.resolve("usr/lib/postgresql"))
+                .map(version -> version.resolve("bin"))
+                .filter(bin -> Files.exists(bin.resolve("postgres")))
+                .max(Comparator.naturalOrder());
     }
 
     @Override
@@ -41,13 +44,24 @@ final class PostgresProgram implements DatabaseProgram {
             Files.setAttribute(password, "unix:uid", NOBODY);
             openTemporaryFoldersAbove(folder);
         }
-        return command("initdb", "-D", folder + "/data", "-U", USER, "--pwfile=" + password, "--auth=scram-sha-256", "--encoding=UTF8", "--no-sync");
+        return command(
+                "initdb",
+                "-D",
+                folder + "/data",
+                "-U",
+                USER,
+                "--pwfile=" + password,
+                "--auth=scram-sha-256",
+                "--encoding=UTF8",
+                "--no-sync");
     }
 
     /** Only its owner may pass through the temporary folder of a test. */
     private static void openTemporaryFoldersAbove(Path folder) throws IOException {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        for (Path above = folder; above != null && above.startsWith(temporary) && !above.equals(temporary); above = above.getParent()) {
+        for (Path above = folder;
+                above != null && above.startsWith(temporary) && !above.equals(temporary);
+                above = above.getParent()) {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(above);
             if (permissions.add(PosixFilePermission.OTHERS_EXECUTE)) {
                 Files.setPosixFilePermissions(above, permissions);
@@ -57,7 +71,15 @@ final class PostgresProgram implements DatabaseProgram {
 
     @Override
     public ProcessBuilder serve(Path folder, int port) {
-        return command("postgres", "-D", folder + "/data", "-h", "127.0.0.1", "--port=" + port, "--unix_socket_directories=", "--jit=off");
+        return command(
+                "postgres",
+                "-D",
+                folder + "/data",
+                "-h",
+                "127.0.0.1",
+                "--port=" + port,
+                "--unix_socket_directories=",
+                "--jit=off");
     }
 
     private ProcessBuilder command(String program, String... arguments) {

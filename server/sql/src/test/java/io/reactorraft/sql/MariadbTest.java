@@ -1,0 +1,72 @@
+package io.reactorraft.sql;
+
+import io.reactorraft.harness.DatabaseServer;
+import io.reactorraft.harness.FullCampaign;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("campaign")
+class MariadbTest {
+
+    private static @Nullable DatabaseServer server;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        server = DatabaseServer.mariadb(folder);
+    }
+
+    @AfterAll
+    static void stop() {
+        Optional.ofNullable(server).ifPresent(DatabaseServer::close);
+    }
+
+    abstract static class OnMariadb extends ServerContract {
+        OnMariadb(Api api, String driver) {
+            super(
+                    api,
+                    Database.of(Dialect.MYSQL, Objects.requireNonNull(server)).replacing("mariadb", driver));
+        }
+
+        @Test
+        @FullCampaign
+        void theFirstCallAfterARestartSucceeds() {
+            outlastsARestartOf(Objects.requireNonNull(server));
+        }
+    }
+
+    @Nested
+    class Jdbc extends OnMariadb {
+        Jdbc() {
+            super(Api.JDBC, "mariadb");
+        }
+    }
+
+    @Nested
+    class R2dbc extends OnMariadb {
+        R2dbc() {
+            super(Api.R2DBC, "mariadb");
+        }
+    }
+
+    @Nested
+    class JdbcOfMysql extends OnMariadb {
+        JdbcOfMysql() {
+            super(Api.JDBC, "mysql");
+        }
+    }
+
+    @Nested
+    class R2dbcOfMysql extends OnMariadb {
+        R2dbcOfMysql() {
+            super(Api.R2DBC, "mysql");
+        }
+    }
+}
