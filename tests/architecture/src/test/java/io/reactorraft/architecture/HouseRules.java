@@ -162,6 +162,21 @@ final class HouseRules {
 
     static final ArchRule METERS_KNOW_THE_API_AND_THE_SPI = usesOnly("micrometer", "spi");
 
+    static final ArchRule SQL_KNOWS_THE_SPI_AND_NO_DRIVER = classes()
+            .that()
+            .resideInAPackage("io.reactorraft.sql")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(with(
+                    JDK,
+                    "io.reactorraft.sql",
+                    "io.reactorraft.spi",
+                    "io.r2dbc.spi",
+                    "reactor.core..",
+                    "reactor.util..",
+                    "org.reactivestreams"))
+            .because("the application chooses its driver, pool and framework");
+
     static final ArchRule CLIENT_KNOWS_NO_NODE_OR_SERVER = usesOnly(
             "client",
             "spi",
@@ -177,6 +192,7 @@ final class HouseRules {
             "proto",
             "rsocket",
             "micrometer",
+            "sql",
             "coordination",
             "coordination.backend",
             "client",
@@ -199,7 +215,11 @@ final class HouseRules {
     static final ArchRule NOTHING_BLOCKS = noClasses()
             .that()
             .resideInAnyPackage(
-                    "io.reactorraft", "io.reactorraft.internal..", "io.reactorraft.core..", "io.reactorraft.rsocket..")
+                    "io.reactorraft",
+                    "io.reactorraft.internal..",
+                    "io.reactorraft.core..",
+                    "io.reactorraft.rsocket..",
+                    "io.reactorraft.sql")
             .should()
             .callMethodWhere(blocking())
             .because("nothing blocks a reactive thread");

@@ -30,6 +30,7 @@ class ReleasedProgramsTest {
                             "wal",
                             "tests/testkit",
                             "server/micrometer",
+                            "server/sql",
                             "server/coordination",
                             "server/client",
                             AUTO_CONFIGURATION,
@@ -39,7 +40,7 @@ class ReleasedProgramsTest {
 
     /** Each of the first releases added one of these files, and every later release has them all. */
     private static final List<String> TYPE_FILES =
-            List.of("types.txt", "spring-types.txt", "coordination-types.txt", "client-types.txt");
+            List.of("types.txt", "spring-types.txt", "coordination-types.txt", "client-types.txt", "sql-types.txt");
 
     static List<String> commits() throws IOException {
         return Files.readAllLines(RELEASED.resolve("releases.txt")).stream()

@@ -30,6 +30,7 @@ class SchedulersTest {
                         "wal",
                         "rsocket-transport",
                         "server/client",
+                        "server/sql",
                         "server/coordination"))
                 .containsExactly("Workers.java");
     }
