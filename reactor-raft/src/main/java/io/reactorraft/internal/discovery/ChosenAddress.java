@@ -20,9 +20,6 @@ final class ChosenAddress {
 
     static final int DEFAULT_PORT = 7001;
 
-    /** Kept for documentation (RFC 5737), so only the default route leads there. */
-    private static final String BEYOND_THE_GATEWAY = "192.0.2.1";
-
     private static final Set<String> ALL_INTERFACES = Set.of("0.0.0.0", "[::]");
 
     private ChosenAddress() {}
@@ -51,8 +48,9 @@ final class ChosenAddress {
 
     /** A store on loopback may be a proxy, and says nothing of where the other instances are. */
     private static InetAddress host(String storeHost) throws SocketException {
-        Stream<InetAddress> routed = Stream.of(storeHost, BEYOND_THE_GATEWAY).flatMap(ChosenAddress::sourceTowards);
+        Stream<InetAddress> routed = storeHost.isEmpty() ? Stream.empty() : sourceTowards(storeHost);
         Stream<InetAddress> all = NetworkInterface.networkInterfaces()
+                .filter(ChosenAddress::isUp)
                 .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
                 .flatMap(NetworkInterface::inetAddresses)
                 .sorted(Comparator.comparing(each -> !(each instanceof Inet4Address)));
@@ -60,6 +58,14 @@ final class ChosenAddress {
                 .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress() && !each.isAnyLocalAddress())
                 .findFirst()
                 .orElseGet(InetAddress::getLoopbackAddress);
+    }
+
+    private static boolean isUp(NetworkInterface each) {
+        try {
+            return each.isUp();
+        } catch (SocketException gone) {
+            return false;
+        }
     }
 
     /** Asks the routing table. Connecting a datagram socket sends nothing. */
