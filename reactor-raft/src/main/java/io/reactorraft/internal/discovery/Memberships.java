@@ -271,7 +271,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
 
     @Override
     public boolean waitsForSilentAddress() {
-        return records.reports().waitsForSilentAddress();
+        return records.store() == null && records.reports().waitsForSilentAddress();
     }
 
     @Override

@@ -37,6 +37,9 @@ final class RecordSearch {
     /** Between two tries to load what cannot be used. */
     private static final Duration UNREADABLE_PAUSE = Duration.ofSeconds(5);
 
+    /** A group that has just begun renews its lease before it answers. After so many rounds with a renewal, its silence is a fault. */
+    private static final int RENEWALS_UNTIL_WARNING = 5;
+
     private final Instance instance;
     private final InstanceRecords records;
     private final StoreAccess store;
@@ -45,8 +48,9 @@ final class RecordSearch {
     private final Takeover takeover;
     private @Nullable Rival rival;
     private @Nullable GroupOrigin group;
-    private @Nullable Long firstVersion;
-    private boolean isRefused;
+    private long lastVersion;
+    private int renewalsSeen;
+    private long preparedVersion;
 
     private record Rival(Answer answer, long nanos) {}
 
@@ -68,7 +72,16 @@ final class RecordSearch {
     Mono<Search.Decision> run(Questions questions) {
         Mono<Search.Decision> round = store.record()
                 .read()
-                .flatMap(seen -> ask(questions, seen).flatMap(answers -> decide(seen, answers)))
+                .flatMap(seen -> {
+                    long readNanos = instance.nanoTime();
+                    return ask(questions, seen)
+                            .flatMap(answers -> decide(
+                                    seen.mayServe()
+                                            ? seen
+                                            : seen.after(Duration.ofNanos(Math.min(
+                                                    instance.nanoTime() - readNanos, SHORT_PATIENCE.toNanos()))),
+                                    answers));
+                })
                 .doOnSuccess(decision -> store.health().publish(instance.logPrefix(id)))
                 .doOnError(this::failed)
                 .onErrorComplete();
@@ -134,7 +147,19 @@ final class RecordSearch {
                     .onErrorResume(UnreadableException.class, error -> refuse(seen, error));
         }
         report(seen, answers, better);
-        return Mono.empty();
+        if (isFresh(seen) || better != null || preparedVersion == seen.version()) {
+            return Mono.empty();
+        }
+        return takeover.prepare(seen) // before the instance is ready, which it then stays
+                .then(Mono.<Search.Decision>fromRunnable(() -> {
+                    preparedVersion = seen.version();
+                    store.health().cannotInherit("");
+                }))
+                .onErrorResume(UnreadableException.class, error -> refuse(seen, error));
+    }
+
+    private static boolean isFresh(Sighting seen) {
+        return seen.mayServe() && seen.unrenewedFor().compareTo(LeaseTimes.OVERDUE) < 0;
     }
 
     /** A newer group may have removed the pieces meanwhile, which is no damage. */
@@ -143,7 +168,7 @@ final class RecordSearch {
                 .read()
                 .filter(now -> now.version() == seen.version())
                 .flatMap(same -> {
-                    isRefused = true;
+                    records.readiness().signOfGroup();
                     store.health().cannotInherit(String.valueOf(error.getMessage()));
                     store.health().publish(instance.logPrefix(id));
                     waits("It cannot use what the store has.", List.of());
@@ -184,22 +209,26 @@ final class RecordSearch {
     }
 
     private void report(Sighting seen, List<Answer> answers, @Nullable Answer better) {
-        boolean isFresh = seen.mayServe() && seen.unrenewedFor().compareTo(LeaseTimes.OVERDUE) < 0;
-        if (isFresh || isRefused || answers.stream().anyMatch(each -> leadsTo(seen, each))) {
+
+        if (preparedVersion != seen.version()
+                || better != null
+                || answers.stream().anyMatch(Answer::refusesHandshake)) {
             records.readiness().signOfGroup();
         } else {
             records.readiness().noLeader(true, List.of());
         }
-        if (firstVersion == null) {
-            firstVersion = seen.version();
-        }
-        if (isFresh && firstVersion != seen.version()) {
-            waits(
-                    "A group renews its lease in the store, and this instance is not ready until it has joined.",
-                    answers.stream()
-                            .filter(each -> each.note() == null)
-                            .map(RecordSearch::unreached)
-                            .toList());
+        renewalsSeen = !isFresh(seen) ? 0 : renewalsSeen + (seen.version() == lastVersion ? 0 : 1);
+        lastVersion = seen.version();
+        if (renewalsSeen >= RENEWALS_UNTIL_WARNING) {
+            records.reports()
+                    .waits(
+                            id,
+                            whyNotJoined(seen),
+                            answers.stream()
+                                    .filter(each -> each.note() == null)
+                                    .map(RecordSearch::unreached)
+                                    .toList(),
+                            false);
         } else if (better != null && seen.hasExpired()) {
             waits(
                     "The lease has run out. For up to " + LONGEST_YIELD.toSeconds() + " s it leaves the next group to "
@@ -212,6 +241,15 @@ final class RecordSearch {
                             + " s, since work of the last group may run for so long. No action is needed.",
                     List.of());
         }
+    }
+
+    private String whyNotJoined(Sighting seen) {
+        String leader = seen.record().getAddresses(0);
+        return "A group renews its lease in the store, and this instance is not ready until it has joined."
+                + (leader.equals(records.listing().address())
+                        ? " The leader has the same address as this instance, " + leader
+                                + ". Set the address of each instance to one at which the others reach it."
+                        : "");
     }
 
     private static DiscoveryStatus.Wait unreached(Answer answer) {

@@ -41,6 +41,13 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
                 .flatMap(claims -> replace(seen, record, claims, answers));
     }
 
+    /** Loads what a takeover would need, and so finds out whether this program can use it. */
+    Mono<Void> prepare(Sighting seen) {
+        return loadIfNewer(seen.record().toBuilder())
+                .then(store.claimsOf(seen.record()))
+                .then();
+    }
+
     private Mono<Void> loadIfNewer(GroupRecord.Builder record) {
         if (!Positions.isNewer(record.getState().getPosition(), Positions.of(machines.held()))) {
             return Mono.empty();

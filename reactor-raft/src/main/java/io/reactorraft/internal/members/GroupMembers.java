@@ -130,6 +130,9 @@ public final class GroupMembers {
             return client.passOn(request.toBuilder().setRelayed(true).build(), limitNanos)
                     .then();
         }
+        if (joins && !node.lease().whyNotHeld().isEmpty()) {
+            return Mono.error(new RaftException.NotLeader(node.lease().whyNotHeld(), null));
+        }
         if (joins && !mayJoin(request)) {
             return Mono.error(new RaftException.Overloaded(
                     "'" + request.getMembers(0).getId() + "' does not know the present secret of the group's record."

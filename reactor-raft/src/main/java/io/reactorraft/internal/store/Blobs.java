@@ -90,6 +90,11 @@ final class Blobs {
                 });
     }
 
+    /** Whether there is a record of this kind. */
+    Mono<Boolean> hasAny(String kind) {
+        return calls.names().map(names -> names.stream().anyMatch(name -> name.startsWith(kind)));
+    }
+
     /** Removes what is older than that which this record names. No later record names an older one. Never fails: the next sweep makes up for it. */
     Mono<Void> sweep(GroupRecord record) {
         StatePosition claims = record.hasClaimsBase()

@@ -131,7 +131,8 @@ public final class LastWrite {
             GroupRecord.Builder record = inventory
                     .boundsInto(Renewals.continued(before, ledTerm))
                     .setLeaseMillis(0)
-                    .setStateIsFinal(before.getState().getPosition().equals(inventory.position()));
+                    .setStateIsFinal(state.index() >= lastIndex
+                            && before.getState().getPosition().equals(inventory.position()));
             // An entry that is not applied here may have granted a lock on another member.
             boolean mayBeHeld = inventory.isHeld() || state.index() < lastIndex;
             return claims.into(mayBeHeld ? record : record.setHoldMillis(0), inventory);
@@ -148,10 +149,12 @@ public final class LastWrite {
                                 .flatMap(next ->
                                         store.record().replace(seen, next).single())))
                 .doOnNext(after -> LOG.info(
-                        "{}/{} has left {} in the store",
+                        "{}/{} has {}",
                         context.groupId(),
                         id,
-                        after.record().getLeaseMillis() == 0 ? "the end of its group" : "its state"))
+                        after.record().getLeaseMillis() == 0
+                                ? "recorded in the store that its group has ended"
+                                : "saved its state in the store"))
                 .then();
     }
 

@@ -8,6 +8,7 @@ import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
 import io.reactorraft.spi.GroupStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -109,7 +110,7 @@ public final class MemberLease implements GroupLease {
     }
 
     private void releaseReads() {
-        for (String peerId : heldReads.keySet()) {
+        for (String peerId : List.copyOf(heldReads.keySet())) {
             Runnable read = holds(electedTerm) ? heldReads.remove(peerId) : null;
             if (read != null) {
                 read.run();
@@ -181,7 +182,10 @@ public final class MemberLease implements GroupLease {
     public Mono<Void> refresh(boolean reachesStore) {
         return context.within(
                         LeaseTimes.RENEWAL,
-                        askLeader(LeaseQuestion.newBuilder().setReachesStore(reachesStore && !isElected())))
+                        askLeader(LeaseQuestion.newBuilder()
+                                .setReachesStore(reachesStore
+                                        && !isElected()
+                                        && store.record().mayTakeWrites())))
                 .doOnNext(store.health()::reported)
                 .onErrorComplete()
                 .then();

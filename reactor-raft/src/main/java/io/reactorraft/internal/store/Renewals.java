@@ -49,6 +49,7 @@ final class Renewals {
     private long storedIndex;
     private long renewedNanos;
     private volatile @Nullable Long untilNanos;
+    private volatile long untilMillis; // the monotonic clock stands still while a machine sleeps
 
     Renewals(StoreAccess store, LocalNode<?, ?> member, long term, Runnable renewed) {
         this.store = store;
@@ -71,7 +72,7 @@ final class Renewals {
 
     private long nanosLeft() {
         Long until = untilNanos;
-        return until == null ? 0 : Math.max(0, until - context.nanoTime());
+        return until == null || context.millis() > untilMillis ? 0 : Math.max(0, until - context.nanoTime());
     }
 
     /** Since the latest renewal, or the election. */
@@ -141,6 +142,7 @@ final class Renewals {
 
     private Mono<Sighting> write(Sighting before) {
         long sent = context.nanoTime();
+        long sentMillis = context.millis();
         Mono<Inventory> taken = member.inspect(
                 () -> Inventory.of(context.machines(), member.applier().view()));
         return context.within(INVENTORY_PATIENCE, taken)
@@ -152,7 +154,7 @@ final class Renewals {
                             .map(now -> claims.into(now.boundsInto(next), now))
                             .orElseGet(() -> Mono.just(next))
                             .flatMap(whole -> store.record().replace(before, whole.build()))
-                            .doOnNext(after -> confirmed(after, inventory.orElse(null), sent));
+                            .doOnNext(after -> confirmed(after, inventory.orElse(null), sent, sentMillis));
                 });
     }
 
@@ -176,13 +178,14 @@ final class Renewals {
                         .toList());
     }
 
-    private void confirmed(Sighting after, @Nullable Inventory inventory, long sentNanos) {
+    private void confirmed(Sighting after, @Nullable Inventory inventory, long sentNanos, long sentMillis) {
         GroupRecord record = after.record();
         boolean namesOtherBlobs = !record.getState().equals(written.record().getState())
                 || !record.getClaimsBase().equals(written.record().getClaimsBase());
         written = after;
         isCurrent = true;
         renewedNanos = context.nanoTime();
+        untilMillis = sentMillis + LeaseTimes.LEASE.toMillis();
         untilNanos = sentNanos + LeaseTimes.SERVING.toNanos();
         if (inventory != null) {
             storedIndex = inventory.position().getIndex();

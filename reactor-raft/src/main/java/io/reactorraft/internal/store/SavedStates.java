@@ -59,9 +59,14 @@ public final class SavedStates {
                 .publishOn(context.control());
     }
 
-    /** Empty if its records are gone. */
+    /** Empty after an operator's reset, which leaves no state at all. */
     public Mono<StoredState> read(BlobName name) {
         return blobs.read(Blobs.STATE, name)
+                .switchIfEmpty(blobs.hasAny(Blobs.STATE)
+                        .filter(has -> has)
+                        .flatMap(has -> Mono.error(UnreadableException.damaged(
+                                Blobs.recordOf(Blobs.STATE, name, 0),
+                                "it is missing, while the store has another state"))))
                 .publishOn(applyThread)
                 .map(bytes -> Envelope.parse(Blobs.recordOf(Blobs.STATE, name, 0), StoredState.parser(), bytes))
                 .publishOn(context.control());

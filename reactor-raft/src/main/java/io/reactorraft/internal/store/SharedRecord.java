@@ -17,11 +17,14 @@ public final class SharedRecord {
 
     private static final long VERSIONS_PER_MILLI = 1_000;
 
+    private static final Duration REFUSAL_LIFE = Duration.ofSeconds(30);
+
     private final StoreContext context;
     private final StoreCalls calls;
     private final StoreHealth health;
     private volatile Sighting latest = Sighting.NONE;
     private @Nullable Long firstSeenNanos;
+    private @Nullable Long writeFailedNanos;
 
     SharedRecord(StoreCalls calls, StoreHealth health) {
         this.context = calls.context();
@@ -56,11 +59,22 @@ public final class SharedRecord {
             // expects.
             long version = Math.max(before.version() + 1, context.millis() * VERSIONS_PER_MILLI);
             return calls.replace(NAME, before.version(), version, next.toByteString())
-                    .doOnNext(isWritten -> health.writeEnded(""))
+                    .doOnNext(isWritten -> {
+                        writeFailedNanos = null;
+                        health.writeEnded("");
+                    })
                     .mapNotNull(isWritten -> isWritten ? see(version, next, before.version()) : null)
-                    .doOnError(error -> health.writeEnded(StoreContext.reason(error)))
+                    .doOnError(error -> {
+                        writeFailedNanos = context.nanoTime();
+                        health.writeEnded(StoreContext.reason(error));
+                    })
                     .doOnError(this::failed);
         });
+    }
+
+    /** False for a while after a failed write. A full or read-only store answers reads, and the leadership would go round. */
+    boolean mayTakeWrites() {
+        return writeFailedNanos == null || context.since(writeFailedNanos).compareTo(REFUSAL_LIFE) > 0;
     }
 
     /** The store may have failed the leader, too. So the leader gets a whole lease to come back. */

@@ -17,6 +17,11 @@ public record Sighting(long version, GroupRecord record, Duration unrenewedFor, 
     static final Sighting NONE =
             new Sighting(GroupStore.ABSENT, GroupRecord.getDefaultInstance(), Duration.ZERO, Duration.ZERO);
 
+    /** The same, so much later. A replace shows whether the record has stayed the same. */
+    public Sighting after(Duration time) {
+        return new Sighting(version, record, unrenewedFor.plus(time), lasts);
+    }
+
     public boolean hasExpired() {
         return unrenewedFor.compareTo(lasts) >= 0;
     }

@@ -5,6 +5,7 @@ import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.BlobName;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseReport;
+import io.reactorraft.proto.Member.Stage;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +72,16 @@ final class StateSaver {
         } else if (saved != null && isPublished && saved.nanos() - unsavedNanos > 0) {
             unsavedNanos = saved.nanos();
         }
-        Duration pause = PAUSE.plusSeconds(Math.max(0, record.getState().getPieces() - 1));
+        Duration pause = (leaves() ? Duration.ZERO : PAUSE)
+                .plusSeconds(Math.max(0, record.getState().getPieces() - 1));
         if (!isAtWork && (endedNanos == null || context.since(endedNanos).compareTo(pause) >= 0)) {
             save(now.changes());
         }
+    }
+
+    /** The platform may kill a process that is slow to stop. */
+    private boolean leaves() {
+        return member.applier().view().roster().all().stream().allMatch(each -> each.getStage() != Stage.STAYS);
     }
 
     /** The state is at least as new as {@code changes}. */

@@ -13,7 +13,8 @@ public final class UnreadableException extends RuntimeException {
 
     static UnreadableException damaged(String record, String how) {
         return new UnreadableException(
-                "the record '" + record + "' is damaged: " + how + ". Restore it from a backup, or " + reset(record),
+                "the record '" + record + "' is damaged: " + how
+                        + ". Restore all records of the group from one backup, or " + reset(record),
                 null);
     }
 

@@ -183,4 +183,17 @@ class GroupLeaseTest {
         assertThat(pod.group().hasAllClaims()).isFalse();
         assertThat(pod.state.words).containsExactly("kept");
     }
+
+    @Test
+    void keepsANewcomerUnreadyBesideAMemberThatLacksTheStore() {
+        pods.bootstrap(1);
+        store.isAway = true;
+        pass(8);
+        pods.store = new SwitchedStore(store.records);
+
+        Pod newcomer = pods.start();
+        pass(20);
+
+        assertThat(newcomer.isReady()).isFalse();
+    }
 }

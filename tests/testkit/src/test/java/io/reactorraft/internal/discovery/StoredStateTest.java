@@ -153,4 +153,45 @@ class StoredStateTest {
         assertThat(older.state.words).isEmpty();
         assertThat(older.group().hasAllClaims()).isTrue();
     }
+
+    @Test
+    void keepsAnOlderProgramUnreadyAlsoAfterACrash() {
+        Pod newer = pods.start(pods.add(2));
+        pass(15);
+        newer.kill();
+
+        Pod older = pods.start();
+        pass(5);
+        assertThat(older.alarm(Alarm.Kind.STORE_UNREADABLE)).contains("version 2");
+        pass(200);
+
+        assertThat(older.isReady()).isFalse();
+    }
+
+    @Test
+    void isNotGivenUpForARecordFromABackup() {
+        leaveBehind(1, "old");
+        SortedMap<String, GroupStore.Versioned> backup = store.dump("group");
+        Pod later = pods.bootstrap(1).get(0);
+        pass(15);
+        pods.await(later.node.stop());
+        backup.forEach(store::put);
+        SortedMap<String, GroupStore.Versioned> before = store.dump("");
+
+        Pod pod = pods.start();
+        pass(60);
+
+        assertThat(pod.alarm(Alarm.Kind.STORE_UNREADABLE)).contains("the store has another state");
+        assertThat(store.dump("")).isEqualTo(before);
+    }
+
+    @Test
+    void isSavedWithoutAPauseOnceAllInstancesLeave() {
+        Pod pod = pods.bootstrap(1).get(0);
+        pods.await(pod.node.prepareToStop().then(pod.node.propose("kept")));
+        pass(3);
+        pod.kill();
+
+        assertThat(pods.bootstrap(1).get(0).state.words).containsExactly("kept");
+    }
 }

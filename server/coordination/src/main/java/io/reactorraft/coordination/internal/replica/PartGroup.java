@@ -5,6 +5,7 @@ import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.JobCommand;
@@ -42,7 +43,14 @@ public final class PartGroup implements Group {
 
     private Mono<Applied<Result>> applyAndStore(Command command) {
         Mono<Applied<Result>> applied = part.propose(command);
-        return store != null && mustOutlastTheGroup(command) ? applied.delayUntil(store::awaitStored) : applied;
+        if (store == null || !mustOutlastTheGroup(command)) {
+            return applied;
+        }
+        // The lease outlasts the store by seconds. A firing that is claimed then could not begin, and would count as
+        // broken off.
+        Mono<Void> storeAnswers =
+                command.getJob().hasBegin() ? part.propose(Commands.beat(0)).flatMap(store::awaitStored) : Mono.empty();
+        return storeAnswers.then(applied).delayUntil(store::awaitStored);
     }
 
     /** The next group must know how long a session lasts, and what became of a job, before anybody relies on it. */

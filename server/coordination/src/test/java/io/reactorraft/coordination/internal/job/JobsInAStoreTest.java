@@ -25,6 +25,7 @@ import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.testkit.SimulatedProcess;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,6 +60,18 @@ class JobsInAStoreTest {
     private final InMemoryGroupStore store = new InMemoryGroupStore();
     private final List<JobEvent.Kind> events = new ArrayList<>();
 
+    private boolean isAway;
+
+    private GroupStore unlessAway() {
+        return (GroupStore) Proxy.newProxyInstance(
+                GroupStore.class.getClassLoader(), new Class<?>[] {GroupStore.class}, (proxy, method, arguments) -> {
+                    if (isAway) {
+                        throw new IllegalStateException("connection refused");
+                    }
+                    return method.invoke(store, arguments);
+                });
+    }
+
     private final class Replica {
         final SimulatedProcess process;
         final RaftNode<?, ?> node;
@@ -69,7 +82,7 @@ class JobsInAStoreTest {
             node = VirtualInstance.create(
                     process,
                     new VirtualInstance.Settings(
-                            Discovery.inStore(store),
+                            Discovery.inStore(unlessAway()),
                             Map.of(),
                             RaftConfig.defaults(),
                             Duration.ofSeconds(40),
@@ -179,24 +192,21 @@ class JobsInAStoreTest {
                 .matches(JobStatus::paused);
     }
 
-    // GEN
     @Test
-    void gen() throws IOException {
-        Replica first = new Replica(Duration.ZERO).schedule(60, Mono.empty());
+    void aFiringJustAfterTheStoreHasGoneAwayRunsOnItsReturn() {
+        Replica replica = new Replica(Duration.ZERO);
+        replica.run(Job.of("nightly", Schedule.fixedRate(Duration.ofDays(1), Duration.ofSeconds(63))), Mono.empty());
         passUntil(() -> false);
-        await(first.coordination.map("settings", TEXT).put("colour", "green"));
-        await(first.coordination.admin().pause("job-0"));
+
+        isAway = true;
         passUntil(() -> false);
-        Files.write(
-                Path.of("src/test/resources/store-format-1.txt"),
-                await(store.names(GROUP)
-                        .concatMap(n -> store.read(GROUP, n)
-                                .map(r -> n + " " + r.version() + " "
-                                        + StandardCharsets.UTF_8.decode(
-                                                Base64.getEncoder().encode(r.value()))))
-                        .collectList()));
+        assertThat(events).isEmpty();
+        isAway = false;
+        passUntil(() -> false);
+
+        assertThat(events).containsExactly(JobEvent.Kind.BEGAN, JobEvent.Kind.SUCCEEDED);
     }
-    // END
+
     /** The file has the records of a killed instance: name, version and value. It never changes. */
     @Test
     void opensFormatOne() throws IOException {
