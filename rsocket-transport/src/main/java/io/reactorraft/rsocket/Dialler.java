@@ -151,7 +151,8 @@ final class Dialler {
                 .timeout(config.handshakeTimeout(), loops.scheduler())
                 .onErrorMap(error -> failure(error, address, isClosed(error)))
                 .doOnError(error -> connection.dispose())
-                .doOnCancel(connection::dispose);
+                .doOnCancel(connection::dispose)
+                .contextWrite(LateErrors::ignored); // a cancel closes the connection, which fails the handshake
     }
 
     /**
