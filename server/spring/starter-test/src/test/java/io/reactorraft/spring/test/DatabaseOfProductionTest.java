@@ -1,5 +1,7 @@
 package io.reactorraft.spring.test;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.testkit.TestRaft;
 import org.junit.jupiter.api.Test;
@@ -7,7 +9,6 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The node in memory needs neither the database of production nor a library for it. */
 @SpringBootTest(properties = "reactor-raft.discovery.database=true")

@@ -89,7 +89,8 @@ public final class DiscoveryReport {
     private static String phaseWithStore(DiscoveryStatus.Phase phase) {
         return switch (phase) {
             case UNLISTED -> "this instance has not chosen its address yet";
-            case SETTLING, SEARCHING -> "this instance looks for its group in the database, and begins a group once no lease is in force";
+            case SETTLING, SEARCHING ->
+                "this instance looks for its group in the database, and begins a group once no lease is in force";
             case MEMBER -> "no leader with the group's lease is known";
             case JOINING, ENDING -> phase(phase);
         };

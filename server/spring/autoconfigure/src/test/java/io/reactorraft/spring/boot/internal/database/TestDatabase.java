@@ -1,7 +1,5 @@
 package io.reactorraft.spring.boot.internal.database;
 
-import io.reactorraft.testkit.FreePorts;
-import org.springframework.boot.test.util.TestPropertyValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
@@ -10,6 +8,7 @@ import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
+import io.reactorraft.testkit.FreePorts;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -17,6 +16,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
 import org.springframework.boot.autoconfigure.r2dbc.R2dbcAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -27,7 +27,8 @@ final class TestDatabase {
             .withConfiguration(
                     AutoConfigurations.of(RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class))
             .withPropertyValues("reactor-raft.discovery.database=true")
-            .withInitializer(context -> TestPropertyValues.of("reactor-raft.listen=127.0.0.1:" + FreePorts.one()).applyTo(context));
+            .withInitializer(context -> TestPropertyValues.of("reactor-raft.listen=127.0.0.1:" + FreePorts.one())
+                    .applyTo(context));
 
     private final String name = UUID.randomUUID().toString();
     final String jdbcUrl = "jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1";
