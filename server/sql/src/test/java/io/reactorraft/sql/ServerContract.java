@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -52,7 +53,11 @@ abstract class ServerContract extends SqlStoreContract {
                 : database.jdbcUrl().contains("mariadb") && !Campaigns.areFull()) {
             relay.cut();
         }
-        assertThat(pool.borrow().block(SOON)).isNotNull();
+        // Newer versions of HikariCP fill a free place only for a new request.
+        assertThat(Flux.interval(Duration.ZERO, Duration.ofSeconds(2))
+                        .flatMap(tick -> pool.borrow())
+                        .blockFirst(SOON))
+                .isNotNull();
     }
 
     @Test
