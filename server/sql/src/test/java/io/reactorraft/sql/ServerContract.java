@@ -25,7 +25,7 @@ abstract class ServerContract extends SqlStoreContract {
     Api.Pool through(Relay relay, int poolSize) {
         Api.Pool pool = pool(
                 database.replacing(":" + database.port(), ":" + relay.port()), IsolationLevel.READ_COMMITTED, poolSize);
-        toClose.push(relay::close);
+        toClose.addLast(relay::close);
         return pool;
     }
 
