@@ -9,11 +9,12 @@
   </parent>
   <artifactId>raft-job-campaigns</artifactId>
   <name>Reactor Raft: jobs in real processes</name>
-  <description>Campaigns and a benchmark of jobs in Spring Boot applications that have Boot's defaults</description>
+  <description>Campaigns and benchmarks of jobs in Spring Boot applications that have Boot's defaults</description>
 
   <properties>
     <!-- The campaigns mostly wait for firings. -->
     <forkCount>2</forkCount>
+    <shedlock.version>7.10.1</shedlock.version>
   </properties>
 
   <dependencies>
@@ -36,6 +37,47 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
+    </dependency>
+
+    <!-- Form gives these only to the processes that use them. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-r2dbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb</groupId>
+      <artifactId>r2dbc-mariadb</artifactId>
+      <scope>runtime</scope>
+      <exclusions>
+        <!-- The starter decides which parts of Netty a process has. -->
+        <exclusion>
+          <groupId>io.projectreactor.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.r2dbc</groupId>
+      <artifactId>r2dbc-pool</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <version>${shedlock.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-provider-jdbc-template</artifactId>
+      <version>${shedlock.version}</version>
     </dependency>
 
     <!-- Only so that the server is built first. The test starts its jar, and has none of its libraries on the class path. -->

@@ -4,9 +4,6 @@ import io.reactorraft.Discovery;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.CoordinationAdmin;
 import io.reactorraft.testkit.FreePorts;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -23,12 +20,11 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** What all applications here share: the full auto-configuration, discovery, and questions on the standard input. */
+/** What the applications with a starter share: the full auto-configuration, discovery, and questions on the standard input. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @EnableScheduling
 class Application {
-    static final String ANSWER = "answer: ";
     static final String READY = "ready";
 
     @Bean
@@ -49,17 +45,9 @@ class Application {
                 "--reactor-raft.discovery.settle=3s");
     }
 
-    /** Ends the process with its standard input, so that it does not outlive its parent. */
     static void answer(ApplicationContext context, UnaryOperator<String> answers) {
-        try {
-            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-                    .lines()
-                    .forEach(question -> System.out.println(
-                            ANSWER + (question.equals(READY) ? isReady(context) : answers.apply(question))));
-        } catch (RuntimeException failed) {
-            System.out.println("A question has failed: " + failed);
-        }
-        Runtime.getRuntime().halt(1);
+        Questions.answer(
+                question -> question.equals(READY) ? Boolean.toString(isReady(context)) : answers.apply(question));
     }
 
     private static boolean isReady(ApplicationContext context) {

@@ -4,14 +4,32 @@ import io.reactorraft.harness.Java;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** How an application takes part. This module has both starters, and a process gets the libraries of one. */
+/** How an application takes part. This module has the libraries of all forms, and a process gets those of one. */
 enum Form {
     MEMBER("server/client"),
-    CLIENT("reactor-raft/embedded|wal|server/micrometer");
+    CLIENT("reactor-raft/embedded|wal|server/micrometer"),
+    JDBC_MEMBER("server/client", Libraries.SQL, Libraries.JDBC),
+    R2DBC_MEMBER("server/client", Libraries.SQL, Libraries.R2DBC),
+    SHEDLOCK("(?!tests/).*", Libraries.SQL, Libraries.JDBC, Libraries.SHEDLOCK);
+
+    /** Jars that only some forms have. Spring Boot would configure a database for each process with these. */
+    private enum Libraries {
+        SQL("spring-tx|spring-boot-(sql|transaction|persistence)"),
+        JDBC("spring.*-jdbc|HikariCP|postgresql|checker-qual"),
+        R2DBC(".*r2dbc|reactor-pool|spring-boot-reactor"),
+        SHEDLOCK("shedlock");
+
+        private final String jars;
+
+        Libraries(String names) {
+            this.jars = "(" + names + ")-.*";
+        }
+    }
 
     /** The root of the project. */
     static final Path TODAY = Path.of("../..").toAbsolutePath().normalize();
@@ -19,8 +37,13 @@ enum Form {
     private static final Pattern MODULE = Pattern.compile(Pattern.quote(TODAY + "/") + "(.+?)/target/.+");
 
     private final String lackedModules;
+    private final String lackedJars;
 
-    Form(String lackedModules) {
+    Form(String lackedModules, Libraries... own) {
+        this.lackedJars = Stream.of(Libraries.values())
+                .filter(each -> !List.of(own).contains(each))
+                .map(each -> each.jars)
+                .collect(Collectors.joining("|"));
         this.lackedModules = lackedModules + "|tests/testkit";
     }
 
@@ -37,7 +60,7 @@ enum Form {
             if (entry.contains("/io/reactorraft/")) {
                 throw new IllegalStateException(entry + " is not of this build: give Maven the option -am");
             }
-            return Stream.of(entry);
+            return new File(entry).getName().matches(lackedJars) ? Stream.empty() : Stream.of(entry);
         }
         String module = matcher.group(1);
         if (module.matches(lackedModules)) {

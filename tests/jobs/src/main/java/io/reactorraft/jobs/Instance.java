@@ -39,6 +39,12 @@ record Instance(Process process, Path log) implements AutoCloseable {
         }
     }
 
+    static void passUntil(long millis) {
+        while (System.currentTimeMillis() < millis) {
+            LockSupport.parkUntil(millis);
+        }
+    }
+
     /** The complete lines of a file that another process writes. */
     static Stream<String> lines(Path file) {
         try {
@@ -49,7 +55,7 @@ record Instance(Process process, Path log) implements AutoCloseable {
         }
     }
 
-    /** Waits for the answer of the {@link Application}. */
+    /** Waits for the answer to one of the {@link Questions}. */
     String ask(String question) {
         int before = answers().size();
         try {
@@ -69,9 +75,14 @@ record Instance(Process process, Path log) implements AutoCloseable {
     }
 
     private List<String> answers() {
+        return said(Questions.ANSWER);
+    }
+
+    /** The rest of each line that begins so. */
+    List<String> said(String prefix) {
         return lines(log)
-                .filter(line -> line.startsWith(Application.ANSWER))
-                .map(line -> line.substring(Application.ANSWER.length()))
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
                 .toList();
     }
 
@@ -85,6 +96,17 @@ record Instance(Process process, Path log) implements AutoCloseable {
     void stop() {
         process.toHandle().destroy();
         await("the end of " + log, () -> !process.isAlive());
+    }
+
+    void signal(String name) {
+        try {
+            Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start();
+            if (kill.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException("the process got no SIG" + name + ": see " + log);
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     @Override

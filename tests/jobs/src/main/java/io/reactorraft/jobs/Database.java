@@ -1,0 +1,108 @@
+package io.reactorraft.jobs;
+
+import io.r2dbc.spi.Connection;
+import io.r2dbc.spi.ConnectionFactories;
+import io.r2dbc.spi.ConnectionFactoryOptions;
+import io.reactorraft.harness.DatabaseServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The server of a {@link Setup}, with the table that a migration would have created. For one thread. */
+final class Database implements AutoCloseable {
+    private final boolean isMariadb;
+    private final DatabaseServer server;
+
+    Database(Setup setup, Path folder) {
+        isMariadb = setup == Setup.MARIADB_R2DBC;
+        server = isMariadb ? DatabaseServer.mariadb(folder) : DatabaseServer.postgres(folder);
+        if (isMariadb) {
+            onMariadb(connection -> numbers(connection, schema("mariadb")).count());
+        } else {
+            onPostgres(setup.hasGroup() ? schema("postgresql") : ShedLockReplica.TABLE);
+        }
+    }
+
+    List<String> properties() {
+        String prefix = isMariadb ? "--spring.r2dbc." : "--spring.datasource.";
+        return List.of(
+                prefix + "url=" + (isMariadb ? server.r2dbcUrl() : server.jdbcUrl()),
+                prefix + "username=" + server.user(),
+                prefix + "password=" + server.password());
+    }
+
+    void stop() {
+        server.stop();
+    }
+
+    /** Returns when the server takes connections. */
+    void start() {
+        server.start();
+    }
+
+    /** Waits, and answers how many statements the server got meanwhile from all its clients. BEGIN and COMMIT count, too. */
+    long statementsWithin(Duration window) {
+        if (isMariadb) {
+            return onMariadb(connection -> {
+                Mono<Long> count = Mono.defer(() -> numbers(connection, "SHOW GLOBAL STATUS LIKE 'Questions'")
+                        .single());
+                // The second question counts itself.
+                return count.delayElement(window).flatMap(before -> count.map(after -> after - before - 1));
+            });
+        }
+        onPostgres("ALTER SYSTEM SET log_statement = 'all'");
+        onPostgres("SELECT pg_reload_conf()");
+        long before = loggedStatements();
+        Instance.passUntil(System.currentTimeMillis() + window.toMillis());
+        return loggedStatements() - before;
+    }
+
+    private long loggedStatements() {
+        return Instance.lines(server.logFile())
+                .filter(line -> line.contains("LOG:  execute ") || line.contains("LOG:  statement: "))
+                .count();
+    }
+
+    private void onPostgres(String sql) {
+        new JdbcTemplate(new DriverManagerDataSource(server.jdbcUrl(), server.user(), server.password())).execute(sql);
+    }
+
+    private long onMariadb(Function<Connection, Mono<Long>> work) {
+        var options = ConnectionFactoryOptions.parse(server.r2dbcUrl())
+                .mutate()
+                .option(ConnectionFactoryOptions.USER, server.user())
+                .option(ConnectionFactoryOptions.PASSWORD, server.password())
+                .build();
+        return Mono.usingWhen(ConnectionFactories.get(options).create(), work, Connection::close)
+                .blockOptional()
+                .orElseThrow();
+    }
+
+    private static Flux<Long> numbers(Connection connection, String sql) {
+        return Flux.from(connection.createStatement(sql).execute())
+                .concatMap(result -> result.map(row -> Long.valueOf(String.valueOf(row.get("Value")))));
+    }
+
+    private static String schema(String platform) {
+        try {
+            return new ClassPathResource("io/reactorraft/sql/schema-" + platform + ".sql")
+                    .getContentAsString(StandardCharsets.UTF_8);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}

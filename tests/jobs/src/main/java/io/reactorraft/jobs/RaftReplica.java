@@ -1,0 +1,104 @@
+package io.reactorraft.jobs;
+
+import io.reactorraft.Codec;
+import io.reactorraft.RaftNode;
+import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.StoreStatus;
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.Entry;
+import io.reactorraft.coordination.Firing;
+import io.reactorraft.coordination.JobStatus;
+import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.boot.CurrentFiring;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** A process with one job, whose group meets in the database. */
+@Configuration(proxyBeanMethods = false)
+@Import({Application.class, Workload.class, RaftReplica.Job.class, RaftReplica.StuckStart.class})
+class RaftReplica {
+    /** The property with which the start never ends, and the line that the log then has. */
+    static final String STUCK = "stuck";
+
+    /** Questions. */
+    static final String GROUP = "group";
+
+    static final String ORIGIN = "origin";
+    static final String MEMBERS = "members";
+    static final String COUNTS = "counts";
+    static final String WRITE = "write";
+    static final String READ = "read";
+    static final String SAVED_AT = "saved";
+    static final String LEADS = "leads";
+    static final String OWNED = "owned";
+
+    private static final String KEY = "latest";
+
+    private RaftReplica() {}
+
+    static class Job {
+        private final Workload workload;
+
+        Job(Workload workload) {
+            this.workload = workload;
+        }
+
+        @LeaderOnly(jobId = "job")
+        @Scheduled(cron = "${cron}", zone = "UTC")
+        void run() {
+            Firing firing = CurrentFiring.get().orElseThrow();
+            workload.run(firing.scheduledTime().toEpochMilli(), firing.fencingToken());
+        }
+    }
+
+    @ConditionalOnProperty(STUCK)
+    static class StuckStart {
+        StuckStart() {
+            System.out.println(STUCK);
+            Questions.answer(question -> STUCK);
+        }
+    }
+
+    public static void main(String[] arguments) {
+        ApplicationContext context = SpringApplication.run(RaftReplica.class, arguments);
+        Application.answer(context, question -> answer(context, question).toString());
+    }
+
+    private static Object answer(ApplicationContext context, String question) {
+        RaftNode<?, ?> node = context.getBean(RaftNode.class);
+        SelfManagedGroup group = node.selfManaged().orElseThrow();
+        SharedMap<Long> map = context.getBean(Coordination.class).map("notes", Codec.int64());
+        long now = System.currentTimeMillis();
+        return switch (question) {
+            case GROUP -> Objects.requireNonNull(group.status().group()).id();
+            case ORIGIN -> Objects.requireNonNull(group.status().group()).origin();
+            case MEMBERS -> members(node);
+            case LEADS -> node.status().leadership().leading();
+            case OWNED -> jobs(context).stream().anyMatch(job -> job.owner() != null);
+            case COUNTS -> Outcome.Counts.of(jobs(context).get(0).counts()).text();
+            case WRITE -> Application.insist(map.put(KEY, now).thenReturn(now));
+            case READ -> Application.insist(map.get(KEY).map(Entry::value).defaultIfEmpty(0L));
+            case SAVED_AT ->
+                group.store().map(StoreStatus::savedAt).orElse(Instant.EPOCH).toEpochMilli();
+            default -> context.getBean(Workload.class).obey(question);
+        };
+    }
+
+    /** The voters and all members, as in "1 of 2". */
+    private static String members(RaftNode<?, ?> node) {
+        var peers = node.status().peers();
+        return peers.stream().filter(peer -> !peer.member().learner()).count() + " of " + peers.size();
+    }
+
+    private static List<JobStatus> jobs(ApplicationContext context) {
+        return Application.insist(Application.admin(context).jobs()).items();
+    }
+}

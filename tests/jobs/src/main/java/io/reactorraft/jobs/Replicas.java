@@ -1,0 +1,138 @@
+package io.reactorraft.jobs;
+
+import io.reactorraft.harness.Java;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+
+/** The processes of one application, and their database server. For one thread. */
+final class Replicas implements AutoCloseable {
+    private final Setup setup;
+    private final Path directory;
+    private final Java java;
+    private final Database database;
+    private final List<Instance> started = new ArrayList<>();
+    private final List<Instance> running = new ArrayList<>();
+    private final List<Instance> frozen = new ArrayList<>();
+    private String cron = Run.CRON;
+
+    Replicas(Setup setup, Path directory, Java java) {
+        this.setup = setup;
+        this.directory = directory;
+        this.java = java.with("-Djava.io.tmpdir=" + directory);
+        this.database = new Database(setup, directory.resolve("database"));
+    }
+
+    Database database() {
+        return database;
+    }
+
+    /** Instances that start from now on have a daily job, instead of one that fires each second. */
+    void fireDailyAt(Instant time) {
+        cron = DateTimeFormatter.ofPattern("s m H * * *", Locale.ROOT).format(time.atOffset(ZoneOffset.UTC));
+    }
+
+    /** The instances that are neither ended nor stuck, the oldest first. */
+    List<Instance> running() {
+        return List.copyOf(running);
+    }
+
+    /** Does not wait for the start. */
+    Instance launch(String... arguments) {
+        List<String> command = setup.command(java, database);
+        command.add("--cron=" + cron);
+        command.addAll(List.of(arguments));
+        Instance instance = Instance.start(command, directory.resolve("start-%02d.log".formatted(started.size())));
+        started.add(instance);
+        running.add(instance);
+        return instance;
+    }
+
+    /** Starts a process whose start never ends. */
+    void launchStuck() {
+        Instance stuck = launch("--" + RaftReplica.STUCK + "=true");
+        running.remove(stuck);
+        stuck.ask(RaftReplica.STUCK);
+    }
+
+    /** Starts or stops instances, and waits until the group has these members and has chosen its voters. */
+    void scaleTo(int size) {
+        while (running.size() < size) {
+            launch();
+        }
+        while (running.size() > size) {
+            running.remove(size).stop();
+        }
+        running.forEach(each -> each.awaitYes(Application.READY));
+        String members = Math.min(5, size - 1 + size % 2) + " of " + size;
+        Instance.await(
+                members + " members with a vote, in " + directory,
+                () -> !setup.hasGroup() || askAll(RaftReplica.MEMBERS).stream().allMatch(members::equals));
+    }
+
+    /** Sends SIGTERM to all at once. */
+    void stopAll() {
+        running.forEach(each -> each.process().toHandle().destroy());
+        running.forEach(Instance::stop);
+        running.clear();
+    }
+
+    void kill(Instance instance) {
+        running.remove(instance);
+        instance.close();
+    }
+
+    /** The instance falls silent, and its connections stay open, as if its machine were gone. */
+    void freeze(Instance instance) {
+        running.remove(instance);
+        frozen.add(instance);
+        instance.signal("STOP");
+    }
+
+    void thawAll() {
+        frozen.forEach(each -> each.signal("CONT"));
+        running.addAll(frozen);
+        frozen.clear();
+    }
+
+    String ask(String question) {
+        return running.get(0).ask(question);
+    }
+
+    List<String> askAll(String question) {
+        return running.stream().map(each -> each.ask(question)).toList();
+    }
+
+    /** Waits until one of the running instances fits. */
+    Instance find(String what, Predicate<Instance> fits) {
+        Instance.await(what + " in " + directory, () -> running.stream().anyMatch(fits));
+        return running.stream().filter(fits).findFirst().orElseThrow();
+    }
+
+    /** Of all instances that there have been, in the order in which the runs began. */
+    List<Run> runs() {
+        return started.stream()
+                .flatMap(Run::of)
+                .sorted(Comparator.comparingLong(Run::began))
+                .toList();
+    }
+
+    /** Waits for so many runs that begin from now on, and answers the last of them. */
+    Run awaitRuns(int count) {
+        int all = runs().size() + count;
+        Instance.await("runs in " + directory, () -> runs().size() >= all);
+        return runs().get(all - 1);
+    }
+
+    @Override
+    public void close() {
+        started.forEach(Instance::close);
+        database.close();
+    }
+}
