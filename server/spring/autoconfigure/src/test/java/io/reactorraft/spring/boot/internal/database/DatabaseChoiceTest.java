@@ -67,6 +67,15 @@ class DatabaseChoiceTest {
                 });
     }
 
+    @Test
+    void aPortThatIsSetCounts() {
+        int port = FreePorts.one();
+        withReports
+                .withPropertyValues("reactor-raft.discovery.port=" + port)
+                .run(context ->
+                        assertThat(awaitGroup(context).status().address()).endsWith(":" + port));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "discovery.name=localhost, discovery.name chooses another discovery, Remove one of the two",

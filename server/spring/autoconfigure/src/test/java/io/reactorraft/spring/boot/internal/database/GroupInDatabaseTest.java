@@ -98,7 +98,7 @@ class GroupInDatabaseTest {
     }
 
     @Test
-    void twoInstancesFormOneGroupAndLeaveNoConnection() {
+    void instancesOnOneMachineFormOneGroupAndLeaveNoConnection() {
         database.over("jdbc").run(first -> {
             awaitGroup(first);
             map(first).put("nails", "7").block(Soon.LIMIT);

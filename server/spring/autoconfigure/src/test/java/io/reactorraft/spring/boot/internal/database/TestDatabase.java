@@ -8,7 +8,6 @@ import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
-import io.reactorraft.testkit.FreePorts;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -16,7 +15,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
 import org.springframework.boot.autoconfigure.r2dbc.R2dbcAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -26,9 +24,7 @@ final class TestDatabase {
     static final ApplicationContextRunner APPLICATION = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class))
-            .withPropertyValues("reactor-raft.discovery.database=true")
-            .withInitializer(context -> TestPropertyValues.of("reactor-raft.listen=127.0.0.1:" + FreePorts.one())
-                    .applyTo(context));
+            .withPropertyValues("reactor-raft.discovery.database=true");
 
     private final String name = UUID.randomUUID().toString();
     final String jdbcUrl = "jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1";
