@@ -76,6 +76,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private volatile boolean awaitsAnswers;
 
     private volatile @Nullable RaftException refusal;
+    private volatile boolean hasEnded;
     private @Nullable ApplierHalt halt;
     private ApplierHalt.@Nullable WayBack wayBack;
     private long haltedNanos;
@@ -118,10 +119,15 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     void submit(PendingProposal<R> proposal) {
         incoming.add(proposal); // registered first, checked second: none is forgotten at the end
         RaftException ended = refusal;
-        if (ended != null) {
+        if (ended != null && !(proposal.forwarded() && servesOthersWhileStopping())) {
             refuse(proposal, ended); // unless the loop has appended it by now: then it gets its real outcome
         }
         node.loop().wake();
+    }
+
+    /** With a store. Members that stop together with their leader must give their locks back, or the next group waits for them. */
+    private boolean servesOthersWhileStopping() {
+        return !hasEnded && node.lease().isElected() && !node.lifecycle().hasFailed();
     }
 
     /** Proposes entries that are refused if this node does not lead: they are never handed to another member. */
@@ -148,7 +154,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     public boolean take(RawNode core) {
         noticeHalt();
         RaftException ended = refusal;
-        if (ended != null) {
+        if (ended != null && !(core.role() == RaftRole.LEADER && servesOthersWhileStopping())) {
             refuseWaiting(ended);
         } else if (core.role() == RaftRole.LEADER) {
             if (!core.isTransferring() && node.lease().holds(core.term())) {
@@ -295,6 +301,10 @@ public final class PendingProposals<R> implements RunLoop.Turn {
 
     /** Why a leader must not append this; null if it may. */
     private @Nullable RaftException objection(PendingProposal<R> proposal, boolean isDiskFull) {
+        RaftException ended = refusal;
+        if (ended != null && !proposal.forwarded()) {
+            return ended;
+        }
         Payload first = proposal.drafts().get(0);
         ApplierHalt halted = halt;
         if (first.getKind() == Payload.Kind.SKIP) {
@@ -445,13 +455,14 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         appended.leadershipLost(term);
     }
 
-    /** From here on every proposal is refused; those that were never appended are told at once. */
+    /** From here on every proposal is refused, but see {@link #servesOthersWhileStopping}. Those that were never appended are told at once. */
     public void refuse(RaftException ended) {
         refusal = ended;
     }
 
     /** Loop only, after {@link #refuse(RaftException)}: tells all that still wait. */
     public void end(RaftException ended) {
+        hasEnded = true;
         refuseWaiting(ended);
         forwarded.forEach(each -> each.fail(new RaftException.OutcomeUnknown(
                 "the node stopped before the leader answered; it may still be applied")));

@@ -25,7 +25,7 @@ final class Blobs {
     static final String CLAIMS = "claims-";
     static final int PIECE_BYTES = GroupStore.MAX_VALUE_BYTES - Envelope.HEAD_BYTES;
 
-    private static final Pattern NAME = Pattern.compile("(state-|claims-)([0-9]{1,18})-([0-9]{1,18})-.*");
+    private static final Pattern NAME = Pattern.compile("(state-|claims-)([0-9]{1,18})-([0-9]{1,18})-(.+)-[0-9]+");
 
     private final StoreCalls calls;
     private final ArrayDeque<String> abandoned = new ArrayDeque<>();
@@ -95,23 +95,27 @@ final class Blobs {
         return calls.names().map(names -> names.stream().anyMatch(name -> name.startsWith(kind)));
     }
 
-    /** Removes what is older than that which this record names. No later record names an older one. Never fails: the next sweep makes up for it. */
+    /** Removes what this record does not name, unless it is newer: only then may a later record name it. Never fails. */
     Mono<Void> sweep(GroupRecord record) {
-        StatePosition claims = record.hasClaimsBase()
-                ? record.getClaimsBase().getPosition()
-                : record.getClaims().getPosition();
+        BlobName claims = record.hasClaimsBase()
+                ? record.getClaimsBase()
+                : BlobName.newBuilder()
+                        .setPosition(record.getClaims().getPosition())
+                        .build();
         return calls.names()
                 .flatMapIterable(names -> names)
-                .filter(each ->
-                        isOlder(each, each.startsWith(STATE) ? record.getState().getPosition() : claims))
+                .filter(each -> isSuperseded(each, each.startsWith(STATE) ? record.getState() : claims))
                 .concatMap(calls::remove)
                 .onErrorComplete()
                 .then();
     }
 
-    private static boolean isOlder(String record, StatePosition named) {
+    private static boolean isSuperseded(String record, BlobName named) {
         Matcher name = NAME.matcher(record);
         return name.matches()
-                && Positions.isNewer(named, Positions.of(Long.parseLong(name.group(2)), Long.parseLong(name.group(3))));
+                && !name.group(4).equals(named.getWriter())
+                && !Positions.isNewer(
+                        Positions.of(Long.parseLong(name.group(2)), Long.parseLong(name.group(3))),
+                        named.getPosition());
     }
 }

@@ -310,9 +310,9 @@ final class JobRunner {
         long number = ++activities;
         sleeps = false;
         activity.update(question.singleOptional()
-                .subscribe(
-                        reply -> thread.execute(() -> ended(number, reply.orElse(null), answered)),
-                        error -> thread.execute(() -> failed(number, error))));
+                .doOnError(error -> thread.execute(() -> failed(number, error)))
+                .onErrorComplete() // Reactor would log an error that comes after the job has ended
+                .subscribe(reply -> thread.execute(() -> ended(number, reply.orElse(null), answered))));
     }
 
     private void ended(long number, @Nullable Reply reply, Consumer<Reply> answered) {
