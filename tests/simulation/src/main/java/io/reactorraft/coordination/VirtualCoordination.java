@@ -5,6 +5,7 @@ import io.reactorraft.coordination.internal.replica.PartGroup;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.testkit.SimulatedProcess;
+import java.time.Duration;
 
 /** The real coordination, on the threads and the clock of a simulated process. */
 public final class VirtualCoordination {
@@ -12,7 +13,12 @@ public final class VirtualCoordination {
 
     /** As {@link Coordination#of}. */
     public static Coordination of(RaftNode<?, ?> node, SimulatedProcess process) {
+        return of(node, process, Limits.DEFAULT_SESSION_TIME);
+    }
+
+    /** The same, with this time of the session. */
+    public static Coordination of(RaftNode<?, ?> node, SimulatedProcess process, Duration sessionTime) {
         Workers workers = new Workers(process.newThread(), process.newThread(), process.newThread(), process::nanoTime);
-        return new LocalCoordination(new PartGroup(node), workers, Limits.DEFAULT_SESSION_TIME).start();
+        return new LocalCoordination(new PartGroup(node), workers, sessionTime).start();
     }
 }

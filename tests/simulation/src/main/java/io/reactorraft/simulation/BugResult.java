@@ -24,6 +24,8 @@ record BugResult(String id, String digest, List<Finding> findings) {
 
     static final String DEPLOYMENT = "deployment";
 
+    static final String STORE = "store";
+
     /**
      * What one suite found.
      *

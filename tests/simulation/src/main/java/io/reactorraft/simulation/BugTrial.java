@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the suites against one copy of the core, each until it notices something. A bug of the runtime gets one simulation alone: {@code deployment} if its id begins with B, else {@code replicas}. */
+/** Runs the suites against one copy of the core, each until it notices something. A bug of the runtime gets one simulation alone, by the first letter of its id. */
 final class BugTrial {
 
     /** A seed takes a few hundredths of a second. */
@@ -57,11 +57,20 @@ final class BugTrial {
             if (id.equals(BugCampaign.CONTROL)) {
                 runtime(BugResult.REPLICAS, core, patience, findings);
                 runtime(BugResult.DEPLOYMENT, core, patience, findings);
+                runtime(BugResult.STORE, core, patience, findings);
             } else if (sources.hasBrokenRuntime()) {
-                runtime(id.startsWith("B") ? BugResult.DEPLOYMENT : BugResult.REPLICAS, core, patience, findings);
+                runtime(simulationOf(id), core, patience, findings);
             }
         }
         return new BugResult(id, sources.digest(), findings);
+    }
+
+    private static String simulationOf(String id) {
+        return switch (id.charAt(0)) {
+            case 'B' -> BugResult.DEPLOYMENT;
+            case 'D' -> BugResult.STORE;
+            default -> BugResult.REPLICAS;
+        };
     }
 
     private void unitTests(BrokenCore core, Patience patience, List<Finding> findings) throws InterruptedException {

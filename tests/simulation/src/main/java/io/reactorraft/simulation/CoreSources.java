@@ -61,7 +61,7 @@ final class CoreSources {
         for (UnifiedDiffFile changes : bug.files()) {
             String file = changes.getToFile();
             String path = file.substring(Math.max(0, file.indexOf(OURS)));
-            String before = patched.containsKey(path) ? patched.get(path) : readForBug(bug, path);
+            String before = patched.containsKey(path) ? patched.get(path) : readForBug(bug, file, path);
             try {
                 // The library fails if it looks for a change beyond the last line, and an earlier patch may have taken
                 // lines out.
@@ -81,9 +81,12 @@ final class CoreSources {
         return new CoreSources(root, patched);
     }
 
-    private String readForBug(SeededBug bug, String path) throws BugException {
+    /** A file of another module is found by its path from the root of the repository. */
+    private String readForBug(SeededBug bug, String file, String path) throws BugException {
         try {
-            return Files.readString(root.resolve(path));
+            Path own = root.resolve(path);
+            return Files.readString(
+                    Files.exists(own) ? own : root.resolve("../../../..").resolve(file));
         } catch (IOException missing) {
             throw new BugException(bug.id() + ": there is no source " + path + " in " + root);
         }

@@ -2,12 +2,14 @@ package io.reactorraft.simulation;
 
 import io.reactorraft.simulation.deployment.DeploymentRun;
 import io.reactorraft.simulation.deployment.Reached;
+import io.reactorraft.simulation.deployment.StoreRun;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,6 +34,11 @@ final class DeploymentCommand implements Callable<Integer> {
     @Option(names = "--tell", description = "tells every step")
     private boolean tell;
 
+    @Option(
+            names = "--store",
+            description = "the instances meet in a store that has faults, too, and run scheduled jobs")
+    private boolean hasStore;
+
     private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
     private final List<String> dropped = new ArrayList<>();
     private long events;
@@ -43,16 +50,17 @@ final class DeploymentCommand implements Callable<Integer> {
         Hooks.onErrorDropped(error -> dropped.add("an error was dropped: " + error));
         try {
             for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
-                add(seed, DeploymentRun.run(seed, tell ? out::println : null), out);
+                Consumer<String> story = tell ? out::println : null;
+                add(seed, hasStore ? StoreRun.run(seed, story) : DeploymentRun.run(seed, story), out);
             }
         } finally {
             Hooks.resetOnErrorDropped();
         }
         List<Reached> missed = new ArrayList<>();
-        for (Reached each : Reached.values()) {
+        for (Reached each : Reached.of(hasStore)) {
             long count = reached.getOrDefault(each, 0L);
-            out.println(each + " " + count + " (at least " + each.leastIn(seeds.count()) + ")");
-            if (count < each.leastIn(seeds.count())) {
+            out.println(each + " " + count + " (at least " + each.leastIn(seeds.count(), hasStore) + ")");
+            if (count < each.leastIn(seeds.count(), hasStore)) {
                 missed.add(each);
             }
         }
@@ -71,7 +79,8 @@ final class DeploymentCommand implements Callable<Integer> {
         if (violation != null) {
             violations++;
             out.println("seed " + seed + ": " + violation);
-            out.println("  replay: " + SimulationMain.REPLAY + "deployment --tell --seeds " + seed);
+            out.println("  replay: " + SimulationMain.REPLAY + "deployment" + (hasStore ? " --store" : "")
+                    + " --tell --seeds " + seed);
         }
     }
 }

@@ -36,12 +36,21 @@ public final class SimulatedProcess {
     private boolean hasVanished;
 
     SimulatedProcess(String address, long skewMillis, VirtualTime time, AddressSpace network, Dice dice) {
+        this(
+                address,
+                new Incarnation(
+                        time, dice.between(-MAX_DRIFT_PARTS_PER_MILLION, MAX_DRIFT_PARTS_PER_MILLION), skewMillis),
+                time,
+                network,
+                dice);
+    }
+
+    SimulatedProcess(String address, Incarnation life, VirtualTime time, AddressSpace network, Dice dice) {
         this.address = address;
         this.time = time;
         this.network = network;
         this.dice = dice;
-        this.life = new Incarnation(
-                time, dice.between(-MAX_DRIFT_PARTS_PER_MILLION, MAX_DRIFT_PARTS_PER_MILLION), skewMillis);
+        this.life = life;
     }
 
     /** Its {@code host:port}. */

@@ -4,6 +4,7 @@ import io.reactorraft.proto.ConfState;
 import io.reactorraft.testkit.internal.cluster.SimulatedGroup;
 import io.reactorraft.testkit.internal.world.Dice;
 import io.reactorraft.testkit.internal.world.DurableLog;
+import io.reactorraft.testkit.internal.world.Incarnation;
 import io.reactorraft.testkit.internal.world.Safety;
 import io.reactorraft.testkit.internal.world.SimulatedDisk;
 import io.reactorraft.testkit.internal.world.SimulatedNetwork;
@@ -48,6 +49,14 @@ public final class SimulatedWorld {
      */
     public SimulatedProcess newProcess(String address, long skewMillis) {
         SimulatedProcess process = new SimulatedProcess(address, skewMillis, time, addresses, dice.fork(++disks + 1L));
+        addresses.add(process);
+        return process;
+    }
+
+    /** The same, with a monotonic clock that is so much too fast. The wall clock does not drift. */
+    public SimulatedProcess newProcess(String address, long skewMillis, long driftPartsPerMillion) {
+        Incarnation life = new Incarnation(time, driftPartsPerMillion, skewMillis, true);
+        SimulatedProcess process = new SimulatedProcess(address, life, time, addresses, dice.fork(++disks + 1L));
         addresses.add(process);
         return process;
     }

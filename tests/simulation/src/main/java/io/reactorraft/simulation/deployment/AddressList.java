@@ -19,7 +19,7 @@ import java.util.function.BiPredicate;
 import reactor.core.publisher.Mono;
 
 /** What DNS answers: the addresses that were listed at some moment, no longer ago than the settle time allows. */
-final class AddressList {
+final class AddressList implements Platform {
     private final Stage stage;
     private final SimulatedWorld world;
     private final List<String> listed = new ArrayList<>(); // an address stands twice while two pods have it
@@ -48,12 +48,19 @@ final class AddressList {
         this.world = stage.world();
     }
 
-    void add(String address) {
+    @Override
+    public SimulatedProcess newProcess(String address, long skewMillis) {
+        return world.newProcess(address, skewMillis);
+    }
+
+    @Override
+    public void add(String address) {
         listed.add(address);
         publish();
     }
 
-    void remove(String address) {
+    @Override
+    public void remove(String address) {
         listed.remove(address);
         publish();
     }
@@ -115,7 +122,8 @@ final class AddressList {
         afterLookUp.put(address, task);
     }
 
-    Discovery discoveryOf(SimulatedProcess process) {
+    @Override
+    public Discovery discoveryOf(SimulatedProcess process) {
         boolean lags = world.percent(50);
         return () -> Mono.create(sink -> {
             Set<String> answer = answerTo(process.address(), lags);
@@ -147,7 +155,7 @@ final class AddressList {
         };
         Set<String> answer =
                 Objects.requireNonNull(history.floorEntry(world.now() - nanos)).getValue();
-        if (stage.hasListLied()) {
+        if (stage.hasSourceLied()) {
             answer = new TreeSet<>(answer);
             answer.removeIf(address -> hides.test(asker, address));
         }

@@ -36,6 +36,7 @@ final class Client {
     }
 
     void sendAny() {
+        instance.servedGroup(); // notes the group, since the answer may come after the membership has ended
         switch ((int) world.between(0, 5)) {
             case 0, 1 -> send(write());
             case 2, 3 -> writeInSession();

@@ -20,7 +20,7 @@ final class Controller {
     private final Stage stage;
     private final SimulatedWorld world;
     private final Checks checks;
-    private final AddressList list;
+    private final Platform platform;
     private final List<String> freeAddresses = new ArrayList<>();
     private final List<Instance> stillListed = new ArrayList<>(); // which have ended
     private int started;
@@ -29,11 +29,11 @@ final class Controller {
     private Consumer<SimulatedProcess> obstacle = process -> {};
     private long obstructedUntilNanos;
 
-    Controller(Stage stage, Checks checks, AddressList list) {
+    Controller(Stage stage, Checks checks, Platform platform) {
         this.stage = stage;
         this.world = stage.world();
         this.checks = checks;
-        this.list = list;
+        this.platform = platform;
     }
 
     int replicas() {
@@ -73,26 +73,34 @@ final class Controller {
 
     private Instance start(String address, String zone, RaftMetrics metrics) {
         long skew = stage.setup().largestSkewMillis();
-        SimulatedProcess process = world.newProcess(
+        SimulatedProcess process = platform.newProcess(
                 address, world.percent(50) ? world.between(-skew, skew) : world.oneOf(List.of(-skew, skew)));
         process.moveTo(side, false);
         if (isObstructed()) {
             obstacle.accept(process);
         }
-        list.add(address);
+        platform.add(address);
         Instance instance = new Instance(
-                new Instance.Pod("p" + ++started, process, zone, list.discoveryOf(process), metrics), stage, checks);
+                new Instance.Pod(
+                        "p" + ++started, process, zone, platform.discoveryOf(process), metrics, platform.sessionTime()),
+                stage,
+                checks);
         instance.start();
+        platform.started(instance);
         return instance;
     }
 
     /** A planned stop, with requests around it. */
     void stop(Instance instance) {
+        stop(instance, world.percent(30) ? 0 : stage.nanosUpTo(LONGEST_DRAIN_MILLIS));
+    }
+
+    /** The same, after the instance has served for so many more nanoseconds. */
+    void stop(Instance instance, long drain) {
         stage.count(Reached.PLANNED_STOP);
-        long drain = world.percent(30) ? 0 : stage.nanosUpTo(LONGEST_DRAIN_MILLIS);
         long begun = world.now();
         instance.stop(drain, () -> instance.process().after(0, () -> kill(instance)));
-        world.after(drain + stage.setup().config().stopGrace().plusSeconds(1).toNanos(), () -> {
+        world.after(drain + stage.setup().longestStop().plusSeconds(1).toNanos(), () -> {
             if (instance.process().isRunning() && !instance.stoodStillSince(begun)) {
                 world.violation("the stop takes longer than its grace: " + instance);
             }
@@ -120,7 +128,7 @@ final class Controller {
         stage.count(Reached.RESTART_IN_PLACE);
         instance.end(false);
         Instance next = start(instance.address(), instance.zone(), RaftMetrics.NONE);
-        list.remove(instance.address());
+        platform.remove(instance.address());
         return next;
     }
 
@@ -131,7 +139,7 @@ final class Controller {
     private void unlist(Instance instance) {
         if (stillListed.remove(instance)) {
             world.tell("list", () -> "drops " + instance.address());
-            list.remove(instance.address());
+            platform.remove(instance.address());
             freeAddresses.add(instance.address());
         }
     }
@@ -154,6 +162,12 @@ final class Controller {
                 .limit(Math.max(0, staying.size() - count))
                 .toList()
                 .forEach(this::stop);
+    }
+
+    /** Replaces all instances, at any pace that leaves one of them ready. */
+    void rollAll() {
+        int surge = world.percent(50) ? (replicas + 3) / 4 : replicas;
+        roll(stage.staying(), surge, world.percent(70) ? replicas / 4 : replicas - 1);
     }
 
     /**

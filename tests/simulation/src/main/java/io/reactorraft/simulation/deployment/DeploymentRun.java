@@ -80,7 +80,7 @@ public final class DeploymentRun {
             anyList();
             stage.passUpTo(LONGEST_REST_MILLIS);
             if (seed % 5 == 2 && left == 1) {
-                plannedRollout(() -> obstacles.holdUp(this::roll));
+                plannedRollout(() -> obstacles.holdUp(controller::rollAll));
             } else {
                 anyStep(largest);
             }
@@ -96,7 +96,7 @@ public final class DeploymentRun {
 
     private void anyStep(int largest) {
         switch ((int) world.between(0, 11)) {
-            case 0, 1 -> plannedRollout(this::roll);
+            case 0, 1 -> plannedRollout(controller::rollAll);
             case 2, 3 -> planned(() -> controller.scaleTo((int) world.between(1, largest)));
             case 4 -> survive(faults::loseMinority);
             case 5, 6 -> suffer(faults::loseMajority);
@@ -104,12 +104,6 @@ public final class DeploymentRun {
             case 8 -> suffer(faults::longPartition);
             default -> suffer(faults::mix);
         }
-    }
-
-    private void roll() {
-        int replicas = controller.replicas();
-        int surge = world.percent(50) ? (replicas + 3) / 4 : replicas;
-        controller.roll(stage.staying(), surge, world.percent(70) ? replicas / 4 : replicas - 1);
     }
 
     /** Early readiness needs lists that name the members, as the manual says. */

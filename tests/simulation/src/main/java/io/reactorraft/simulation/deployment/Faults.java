@@ -2,6 +2,7 @@ package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.testkit.SimulatedProcess;
 import io.reactorraft.testkit.SimulatedWorld;
+import java.util.ArrayList;
 import java.util.List;
 
 /** What goes wrong while the list keeps its promise. A fault lasts until {@link #end}. */
@@ -23,7 +24,12 @@ final class Faults {
 
     /** Several faults and planned steps, each before the group has got over the last. */
     void mix() {
-        List<Runnable> steps = List.of(
+        mix(List.of());
+    }
+
+    /** The same, with further kinds of steps. */
+    void mix(List<Runnable> further) {
+        List<Runnable> steps = new ArrayList<>(List.of(
                 () -> crash(anyInstance()),
                 () -> crash(leaderOrAny()),
                 () -> crash(voters()),
@@ -36,7 +42,8 @@ final class Faults {
                 () -> world.longestTravel(stage.nanosUpTo(400)),
                 controller::unlistTheDead,
                 () -> controller.scaleTo(controller.replicas()),
-                () -> controller.scaleTo((int) Math.max(1, controller.replicas() + world.between(-2, 2))));
+                () -> controller.scaleTo((int) Math.max(1, controller.replicas() + world.between(-2, 2)))));
+        steps.addAll(further);
         for (long left = world.between(2, 7); left > 0; left--) {
             world.oneOf(steps).run();
             stage.passUpTo(world.percent(25) ? GIVE_UP_MILLIS + stage.setup().settleMillis() : 5_000);
@@ -92,6 +99,9 @@ final class Faults {
 
     /** The others have to say for whom they wait. Sometimes an operator then tells one of them to go on without these addresses. */
     private void waitForTheDead(List<Instance> dead, long millis) {
+        if (stage.setup().hasStore()) {
+            return; // nobody waits for an address
+        }
         List<Instance> waiting = stage.staying();
         recovery.expectExplanation(waiting, dead, millis);
         if (!waiting.isEmpty() && world.percent(50)) {
@@ -114,7 +124,7 @@ final class Faults {
         stage.pass(world.between(0, GIVE_UP_MILLIS + 2 * stage.setup().settleMillis()));
     }
 
-    private void partition() {
+    void partition() {
         stage.count(Reached.PARTITION);
         boolean rejects = world.percent(30);
         List<Instance> running = stage.running();
@@ -141,7 +151,7 @@ final class Faults {
         instance.pause(stage.nanosUpTo(GIVE_UP_MILLIS + 2 * stage.setup().settleMillis()));
     }
 
-    private void crash(List<Instance> instances) {
+    void crash(List<Instance> instances) {
         for (Instance instance : instances) {
             if (instance.process().isRunning()) {
                 stage.count(Reached.KILL);
@@ -163,7 +173,7 @@ final class Faults {
         return stage.some(stage.staying(), 1);
     }
 
-    private List<Instance> leaderOrAny() {
+    List<Instance> leaderOrAny() {
         List<Instance> leaders =
                 stage.staying().stream().filter(Instance::leads).toList();
         return leaders.isEmpty() ? anyInstance() : leaders;

@@ -8,7 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks groups and terms. There are never two groups, a term has one leader, and each group has higher terms than all before it. */
+/**
+ * Checks groups and terms. There are never two groups, a term has one leader, and each group has higher terms than all before it. With a
+ * store, members that are cut off outlive their group, so {@link Succession} checks which group serves, and with which state.
+ */
 final class Groups {
     private final Stage stage;
     private final SimulatedWorld world;
@@ -33,7 +36,8 @@ final class Groups {
     void joined(Instance instance, GroupBegan group) {
         world.tell(instance.name(), () -> "is a member of the group of " + group.id());
         for (Instance other : stage.running()) {
-            if ((other.group() != null || other.hasState())
+            if (!stage.setup().hasStore()
+                    && (other.group() != null || other.hasState())
                     && !other.servedGroup().equals(group.id())) {
                 twoGroups(instance.name() + " is in the group of " + group.id() + ", and " + other.name()
                         + " in that of " + other.servedGroup());
@@ -48,7 +52,7 @@ final class Groups {
     }
 
     private void twoGroups(String which) {
-        if (stage.hasListLied()) {
+        if (stage.hasSourceLied()) {
             stage.count(Reached.TWO_GROUPS_UNDER_A_LYING_LIST);
         } else {
             world.violation("two groups: " + which);
@@ -57,19 +61,25 @@ final class Groups {
 
     private void began(Instance instance, GroupBegan group) {
         world.tell(instance.name(), () -> "reports " + group);
-        stage.count(group.origin() == GroupBegan.Origin.EMPTY ? Reached.EMPTY_GROUP : Reached.GROUP_FROM_A_SURVIVOR);
+        stage.count(
+                switch (group.origin()) {
+                    case EMPTY -> Reached.EMPTY_GROUP;
+                    case SURVIVOR -> Reached.GROUP_FROM_A_SURVIVOR;
+                    case SAVED -> Reached.GROUP_AFTER_AN_ORDERLY_END;
+                    case SAVED_EARLIER -> Reached.GROUP_FROM_AN_EARLIER_SAVE;
+                });
         if (whyNoNewGroup != null) {
             world.violation("the group of " + group.id() + " begins, although " + whyNoNewGroup);
         }
         Map<String, Line> survivors = new LinkedHashMap<>();
-        if (!stage.hasListLied()) {
+        if (!stage.hasSourceLied()) {
             if (group.firstTerm() < highestTerm) {
                 world.violation(
                         "terms fall: a group begins in term " + group.firstTerm() + " after term " + highestTerm);
             }
             for (Instance each : stage.staying()) {
                 Line kept = each.ledger().state();
-                if (kept != null) {
+                if (kept != null && !stage.setup().hasStore()) {
                     survivors.put(each.name(), kept);
                 }
             }
@@ -79,7 +89,7 @@ final class Groups {
 
     /** The instance shows this to its subscribers, after a term of {@code before}. */
     void shows(Instance instance, Leadership leadership, long before) {
-        if (leadership.term() < before && !stage.hasListLied()) {
+        if (leadership.term() < before && !stage.hasSourceLied()) {
             world.violation("terms fall: " + instance.name() + " shows term " + leadership.term() + " after " + before);
         }
         String leader = leadership.leaderId();

@@ -76,7 +76,7 @@ public final class Growth {
                 .withKeepEntries(2)
                 .withSessionTimeout(SESSION_TIMEOUT);
         this.world = world;
-        this.stage = new Stage(world, new Setup(6_000, 3, 0, 0, true, config));
+        this.stage = new Stage(world, new Setup(6_000, 3, 0, 0, true, config, false, Setup.SLOW_RESTORE_MILLIS));
         Checks checks = Checks.of(stage);
         this.controller = new Controller(stage, checks, new AddressList(stage));
         this.recovery = new Recovery(stage, checks.holders());

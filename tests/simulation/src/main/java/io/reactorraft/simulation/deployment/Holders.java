@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Checks locks and leaderships. A fencing token never repeats. The tokens of a name only rise, and a new group has higher tokens than all
@@ -20,6 +21,7 @@ final class Holders {
     private final Map<String, Long> highestByName = new HashMap<>(); // within each group
     private final Map<String, Long> highestByGroup = new HashMap<>();
     private final List<Hold> holds = new ArrayList<>();
+    private Consumer<Grant> watcher = grant -> {};
 
     private record Hold(Instance instance, String group, Grant grant) {}
 
@@ -28,10 +30,15 @@ final class Holders {
         this.world = stage.world();
     }
 
+    void watch(Consumer<Grant> newWatcher) {
+        watcher = newWatcher;
+    }
+
     /** Work begins under this grant. What is returned is run when the work ends. */
     Runnable begins(Instance instance, Grant grant) {
         world.tell(instance.name(), () -> "has " + grant);
         stage.count(Reached.GRANT);
+        watcher.accept(grant);
         Hold hold = new Hold(instance, instance.servedGroup(), grant);
         if (!tokens.add(grant.fence())) {
             world.violation("a token repeats: " + instance.name() + " gets " + grant);
@@ -56,7 +63,7 @@ final class Holders {
 
     private void requireRising(Hold hold) {
         long highest = highestByName.getOrDefault(scope(hold), 0L);
-        if (!stage.hasListLied()) {
+        if (!stage.hasSourceLied()) {
             for (Map.Entry<String, Long> group : highestByGroup.entrySet()) {
                 highest = group.getKey().equals(hold.group) ? highest : Math.max(highest, group.getValue());
             }
@@ -69,7 +76,7 @@ final class Holders {
     private void requireApart(Hold hold, Hold other) {
         boolean conflicts = hold.group.equals(other.group)
                 ? hold.grant.name().equals(other.grant.name()) && !other.instance.standsStill()
-                : !stage.hasListLied();
+                : !stage.hasSourceLied() && !(stage.setup().hasStore() && other.instance.standsStill());
         if (conflicts) {
             world.violation("two holders: " + hold.instance.name() + " gets " + hold.grant + " while "
                     + other.instance.name() + " works under " + other.grant);

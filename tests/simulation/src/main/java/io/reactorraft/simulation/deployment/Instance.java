@@ -1,5 +1,6 @@
 package io.reactorraft.simulation.deployment;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.Discovery;
 import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.GroupBegan;
@@ -47,8 +48,15 @@ final class Instance {
      * What the controller gives an instance.
      *
      * @param zone empty: none
+     * @param sessionTime null: the default
      */
-    record Pod(String name, SimulatedProcess process, String zone, Discovery discovery, RaftMetrics metrics) {}
+    record Pod(
+            String name,
+            SimulatedProcess process,
+            String zone,
+            Discovery discovery,
+            RaftMetrics metrics,
+            @Nullable Duration sessionTime) {}
 
     Instance(Pod pod, Stage stage, Checks checks) {
         this.name = pod.name;
@@ -57,7 +65,11 @@ final class Instance {
         this.stage = stage;
         this.world = stage.world();
         this.checks = checks;
-        this.ledger = new Ledger(name, checks.writes(), process, () -> stage.nanosUpTo(world.percent(10) ? 2_000 : 10));
+        this.ledger = new Ledger(
+                name,
+                checks.writes(),
+                process,
+                () -> stage.nanosUpTo(world.percent(10) ? stage.setup().longestRestoreMillis() : 10));
         Setup setup = stage.setup();
         this.node = VirtualInstance.create(
                 process,
@@ -73,7 +85,9 @@ final class Instance {
                 Map.of("coordination", Coordination.state()),
                 this::newLog);
         this.managed = node.selfManaged().orElseThrow();
-        this.coordination = VirtualCoordination.of(node, process);
+        this.coordination = pod.sessionTime == null
+                ? VirtualCoordination.of(node, process)
+                : VirtualCoordination.of(node, process, pod.sessionTime);
         this.client = new Client(this, stage, checks.writes());
     }
 
@@ -231,6 +245,14 @@ final class Instance {
 
     RaftNode<Long, Long> node() {
         return node;
+    }
+
+    SelfManagedGroup managed() {
+        return managed;
+    }
+
+    boolean hasAlarm(Alarm.Kind kind) {
+        return node.status().alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
     }
 
     Coordination coordination() {

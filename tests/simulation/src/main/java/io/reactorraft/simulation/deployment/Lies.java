@@ -35,7 +35,7 @@ final class Lies {
         Set<String> hidden = cut.stream().map(Instance::address).collect(Collectors.toSet());
         boolean isMutual = world.percent(50); // as with a registry that drops whom it does not hear
         world.tell("list", () -> "lies, " + (isMutual ? "to both sides" : "to all"));
-        stage.listHasLied(true);
+        stage.sourceHasLied(true);
         cut.forEach(instance -> faults.moveTo(instance, 1, false));
         list.hide((asker, address) ->
                 isMutual ? hidden.contains(asker) != hidden.contains(address) : hidden.contains(address));

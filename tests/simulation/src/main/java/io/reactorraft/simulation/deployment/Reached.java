@@ -1,44 +1,105 @@
 package io.reactorraft.simulation.deployment;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** What many runs have to reach together, or they prove nothing. */
 public enum Reached {
-    ACKNOWLEDGED_WRITE(500),
-    ACKNOWLEDGED_WRITE_OF_A_SESSION(200),
-    LINEARIZABLE_READ(500),
-    GRANT(500),
-    PLANNED_STOP(100),
-    ROLLOUT(15),
-    ROLLOUT_HELD_UP(10),
-    LATE_LIST(4),
-    KILL(50),
-    PAUSE(10),
-    PARTITION(15),
-    RESTART_IN_PLACE(10),
-    REUSED_ADDRESS(30),
-    DELETION_OF_EVERYTHING(5),
-    EMPTY_GROUP(100),
-    GROUP_FROM_A_SURVIVOR(10),
-    MEMBERSHIP_ENDED(15),
-    SESSION_OF_AN_EARLIER_GROUP_REFUSED(2),
-    WAIT_EXPLAINED(3),
-    BOOTSTRAP_WITHOUT_A_LISTED_ADDRESS(1),
-    FIVE_VOTERS(5),
-    TWO_GROUPS_UNDER_A_LYING_LIST(3),
-    STATE_SAVED(3),
-    MORE_THAN_TWENTY_INSTANCES(0);
+    ACKNOWLEDGED_WRITE(500, 500),
+    ACKNOWLEDGED_WRITE_OF_A_SESSION(200, 200),
+    LINEARIZABLE_READ(500, 500),
+    GRANT(500, 500),
+    PLANNED_STOP(100, 50),
+    ROLLOUT(15, 2),
+    ROLLOUT_HELD_UP(10, null),
+    LATE_LIST(4, null),
+    KILL(50, 40),
+    PAUSE(10, 5),
+    PARTITION(15, 5),
+    RESTART_IN_PLACE(10, 3),
+    REUSED_ADDRESS(30, 20),
+    DELETION_OF_EVERYTHING(5, null),
+    EMPTY_GROUP(100, 100),
+    GROUP_FROM_A_SURVIVOR(10, 4),
+    MEMBERSHIP_ENDED(15, 15),
+    SESSION_OF_AN_EARLIER_GROUP_REFUSED(2, null),
+    WAIT_EXPLAINED(3, null),
+    BOOTSTRAP_WITHOUT_A_LISTED_ADDRESS(1, null),
+    FIVE_VOTERS(5, 3),
+    TWO_GROUPS_UNDER_A_LYING_LIST(3, null),
+    STATE_SAVED(3, null),
+    MORE_THAN_TWENTY_INSTANCES(0, null),
+    GROUP_AFTER_AN_ORDERLY_END(null, 10),
+    GROUP_FROM_AN_EARLIER_SAVE(null, 10),
+    ALL_STOP_AT_ONCE(null, 5),
+    ALL_STOP_IN_TURN(null, 5),
+    LOST_ANSWER(null, 20),
+    LATE_WRITE(null, 5),
+    CLAIMS_SPILLED(null, 10),
+    LONG_SESSION(null, 4),
+    LEADER_ONLY_WORK(null, 150),
+    FIRING(null, 300),
+    FIRINGS_ACCOUNTED_FOR(null, 100),
+    RUN_ON_REQUEST(null, 50),
+    RUN_BROKEN_OFF(null, 10),
+    JOB_PAUSED_OR_RESUMED(null, 10),
+    ORDERLY_RESTART(null, 1),
+    LEADER_STOPS_FIRST(null, 1),
+    LEADER_OF_THREE_KILLED(null, 1),
+    VOTER_OF_TWO_DIES(null, 1),
+    ALL_DIE(null, 1),
+    LONG_OUTAGE(null, 1),
+    STUCK_NEWCOMERS(null, 1),
+    IDLE_GROUP(null, 1),
+    SURVIVOR_HANGS(null, 1),
+    VOTER_OF_TWO_LACKS_THE_STORE(null, 1),
+    LEADER_OF_FOUR_LACKS_THE_STORE(null, 1),
+    TAKEOVER_RACES_THE_FIRST_RENEWAL(null, 1),
+    LIVING_GROUP_REPLACED(null, 1),
+    RENEWAL_ANSWERED_LATE(null, 1),
+    LEADER_SLEEPS(null, 1),
+    CUT_OFF_LEARNER_HOLDS_A_LOCK(null, 1),
+    LONG_SESSION_OPENS(null, 1),
+    CLAIM_LANDS_LATE(null, 1),
+    DEPOSED_LEADER_REACHES_THE_STORE(null, 1),
+    SURVIVOR_LAGS(null, 1),
+    SURVIVORS_DIFFER(null, 1),
+    SURVIVOR_STOPPED(null, 1),
+    MAP_OUTLASTS_A_CRASH(null, 1),
+    FOUNDER_DIES(null, 1),
+    TAKEOVER_NOT_ANSWERED(null, 1),
+    SAVE_LANDS_LATE(null, 1),
+    CLOCKS_JUMP(null, 1),
+    CLAIMS_OUTLAST_A_CRASH(null, 1),
+    OUTCOME_OUTLASTS_A_CRASH(null, 1),
+    UNREADABLE_RECORD(null, 1),
+    OLD_COPY_OF_THE_STORE(null, 1),
+    STORE_TURNED_BACK(null, 1);
 
     private static final int FEWEST_RUNS = 25;
 
-    private final int inHundredRuns;
+    private final @Nullable Integer withList;
+    private final @Nullable Integer withStore;
 
-    Reached(int inHundredRuns) {
-        this.inHundredRuns = inHundredRuns;
+    /** How often in a hundred runs of each simulation; null: that simulation does not ask for it. */
+    Reached(@Nullable Integer withList, @Nullable Integer withStore) {
+        this.withList = withList;
+        this.withStore = withStore;
+    }
+
+    /** What a simulation asks for. */
+    public static List<Reached> of(boolean hasStore) {
+        return Arrays.stream(values())
+                .filter(each -> (hasStore ? each.withStore : each.withList) != null)
+                .toList();
     }
 
     /** How often this has to happen in so many runs. */
-    public long leastIn(long runs) {
+    public long leastIn(long runs, boolean hasStore) {
+        int inHundredRuns = Objects.requireNonNullElse(hasStore ? withStore : withList, 0);
         long share = inHundredRuns * runs / (runs < 100 ? 200 : 100); // few runs vary more
         return runs < FEWEST_RUNS ? 0 : Math.max(share, runs / 1_000);
     }

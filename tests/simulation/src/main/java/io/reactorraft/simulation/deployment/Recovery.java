@@ -51,7 +51,7 @@ final class Recovery {
         }
     }
 
-    private void within(long millis) {
+    void within(long millis) {
         if (!stage.await(millis, () -> flaw() == null)) {
             world.violation("not whole after " + millis + " ms: " + flaw() + "; " + stage.running());
             return;
@@ -98,7 +98,8 @@ final class Recovery {
 
     /** The alarm of two groups outlasts their meeting, so that people see it. */
     private boolean isFlaw(Alarm alarm) {
-        return alarm.kind() != Alarm.Kind.TWO_GROUPS || !stage.hasListLied();
+        return (alarm.kind() != Alarm.Kind.TWO_GROUPS && alarm.kind() != Alarm.Kind.STORE_TURNED_BACK)
+                || !stage.hasSourceLied();
     }
 
     private @Nullable String flawOfVoters(List<Instance> running, List<Member> members) {

@@ -11,8 +11,19 @@ import java.util.List;
  * @param zones how many there are; 0: instances have none
  * @param largestSkewMillis by how much a clock may be ahead or behind
  * @param isEarly whether instances have early readiness, as by default
+ * @param hasStore whether instances meet in a store. The settle time is then only the measure of faults
  */
-record Setup(long settleMillis, int maxVoters, int zones, long largestSkewMillis, boolean isEarly, RaftConfig config) {
+record Setup(
+        long settleMillis,
+        int maxVoters,
+        int zones,
+        long largestSkewMillis,
+        boolean isEarly,
+        RaftConfig config,
+        boolean hasStore,
+        long longestRestoreMillis) {
+    static final long SLOW_RESTORE_MILLIS = 2_000;
+
     /** A list may be as old as the settle time, less this. */
     private static final long MARGIN_MILLIS = 5_000;
 
@@ -30,7 +41,29 @@ record Setup(long settleMillis, int maxVoters, int zones, long largestSkewMillis
                         .withHeartbeatInterval(Duration.ofMillis(world.percent(25) ? 100 : 333))
                         .withSnapshotEntries(world.oneOf(List.of(0, 0, 20)))
                         .withKeepEntries(world.oneOf(List.of(2, 5_000)))
-                        .withLeaseReads(world.percent(15)));
+                        .withLeaseReads(world.percent(15)),
+                false,
+                SLOW_RESTORE_MILLIS);
+    }
+
+    /** Wall clocks differ by up to 8 s. A timed run has exact ones, and a ledger whose two restores at a start take a second at most. */
+    static Setup withStore(SimulatedWorld world, boolean isTimed) {
+        Setup any = any(world, false, true);
+        long skew = isTimed ? 0 : Math.min(4_000, any.largestSkewMillis);
+        return new Setup(
+                12_000,
+                any.maxVoters,
+                any.zones,
+                skew,
+                world.percent(80),
+                any.config,
+                true,
+                isTimed ? 500 : SLOW_RESTORE_MILLIS);
+    }
+
+    /** The last member may take 10 s more to save the state. */
+    Duration longestStop() {
+        return config.stopGrace().plusSeconds(hasStore ? 10 : 0);
     }
 
     /** Shorter than the default, since waiting costs events. */

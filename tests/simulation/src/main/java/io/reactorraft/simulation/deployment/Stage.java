@@ -16,7 +16,7 @@ final class Stage {
     private final Setup setup;
     private final List<Instance> running = new ArrayList<>();
     private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
-    private boolean hasListLied;
+    private boolean hasSourceLied;
 
     Stage(SimulatedWorld world, Setup setup) {
         this.world = world;
@@ -59,13 +59,13 @@ final class Stage {
         return chosen;
     }
 
-    /** Whether a list has dropped an instance that runs. Two groups are allowed then. */
-    boolean hasListLied() {
-        return hasListLied;
+    /** Whether a list has dropped an instance that runs, or the store was turned back. Two groups are allowed then. */
+    boolean hasSourceLied() {
+        return hasSourceLied;
     }
 
-    void listHasLied(boolean hasLied) {
-        hasListLied = hasLied;
+    void sourceHasLied(boolean hasLied) {
+        hasSourceLied = hasLied;
     }
 
     void count(Reached what) {
@@ -98,6 +98,24 @@ final class Stage {
         boolean goesOn = true;
         while (goesOn) {
             goesOn = world.step(limit);
+        }
+    }
+
+    /** As {@link #await}, and returns right after the event that makes the condition true. */
+    boolean awaitMoment(long millis, BooleanSupplier condition) {
+        long limit = world.now() + nanos(millis);
+        while (!condition.getAsBoolean()) {
+            if (!world.step(limit)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** This has to come about within so long. */
+    void expect(String what, long millis, BooleanSupplier condition) {
+        if (!await(millis, condition)) {
+            world.violation("expected within " + millis + " ms: " + what + "; " + running);
         }
     }
 

@@ -23,6 +23,7 @@ final class Writes {
     private final Map<String, Line> answered = new HashMap<>(); // by group, the longest state that a client knows of
     private final Set<Long> applied = new HashSet<>();
     private final Map<Long, Throwable> refused = new HashMap<>();
+    private final Map<String, Long> lastCommands = new HashMap<>(); // of the groups that were replaced
     private long commands;
 
     private record Place(long term, long index) {}
@@ -80,19 +81,36 @@ final class Writes {
         if (step == null || step.command != command || !step.after.equals(state)) {
             world.violation(instance + " acknowledges command " + command + " with the result of another: " + result);
         }
+        if (command > lastCommands.getOrDefault(group, Long.MAX_VALUE)) {
+            world.violation("two groups: " + instance + " acknowledges a write in the replaced group of " + group);
+        }
         told(instance, group, state);
     }
 
     /** A linearizable read begins. What is returned takes the group that has answered, and the state. */
     BiConsumer<String, Line> read(String instance) {
         Map<String, Line> before = Map.copyOf(answered);
+        Set<String> replaced = Set.copyOf(lastCommands.keySet());
         return (group, state) -> {
+            if (replaced.contains(group)) {
+                world.violation("two groups: " + instance + " confirms a read in the replaced group of " + group);
+            }
             Line least = before.getOrDefault(group, line(0));
             if (!state.includes(least)) {
                 world.violation("a write is lost: " + instance + " reads " + state + ", and clients know of " + least);
             }
             told(instance, group, state);
         };
+    }
+
+    /** Another group has begun. This one must answer no request that is sent from now on. */
+    void replaced(String group) {
+        lastCommands.putIfAbsent(group, commands);
+    }
+
+    /** The longest state of this group that a client knows of. */
+    Line knownOf(String group) {
+        return answered.getOrDefault(group, line(0));
     }
 
     /** A client sees this state of the group. It may be an old one, and must not contradict any other. */

@@ -7,6 +7,9 @@
  *   <li>The {@code Controller} starts and stops instances, and keeps the {@code AddressList}. {@code Faults}, {@code Races} and {@code
  *       Lies} are what goes wrong.
  *   <li>{@code Groups}, {@code Writes}, {@code Holders} and {@code Recovery} check.
+ *   <li>{@code StoreRun} plays one seed of instances that meet in a {@code SimulatedStore}, with the parts above in a {@code StoreScene}.
+ *       {@code StoreSteps}, {@code StoreTimes}, {@code StoreRaces}, {@code StateRaces} and {@code StoreMishaps} are what happens there.
+ *       {@code StoredRecords}, {@code Succession} and {@code Firings} check.
  * </ul>
  *
  * <p>All runs on the caller's thread, in virtual time.

@@ -10,12 +10,19 @@ public final class Incarnation {
     private final VirtualTime time;
     private final long driftPartsPerMillion;
     private final long wallSkewMillis;
+    private final boolean hasSteeredWallClock;
     private boolean dead;
     private long stoppedUntilNanos;
     private long stoodStillNanos;
     private long suspendedNanos;
 
     public Incarnation(VirtualTime time, long driftPartsPerMillion, long wallSkewMillis) {
+        this(time, driftPartsPerMillion, wallSkewMillis, false);
+    }
+
+    /** @param hasSteeredWallClock whether the wall clock keeps its skew, however the monotonic clock drifts */
+    public Incarnation(VirtualTime time, long driftPartsPerMillion, long wallSkewMillis, boolean hasSteeredWallClock) {
+        this.hasSteeredWallClock = hasSteeredWallClock;
         this.time = time;
         this.driftPartsPerMillion = driftPartsPerMillion;
         this.wallSkewMillis = wallSkewMillis;
@@ -65,7 +72,9 @@ public final class Incarnation {
     }
 
     public long wallMillis() {
-        return 1_700_000_000_000L + wallSkewMillis + TimeUnit.NANOSECONDS.toMillis(nanoTime() + suspendedNanos);
+        return 1_700_000_000_000L
+                + wallSkewMillis
+                + TimeUnit.NANOSECONDS.toMillis(hasSteeredWallClock ? time.now() : nanoTime() + suspendedNanos);
     }
 
     /** How long a delay of this process really takes: a fast clock is early. */
@@ -74,6 +83,7 @@ public final class Incarnation {
     }
 
     private long scaled(long nanos) {
-        return nanos / 1_000_000 * driftPartsPerMillion;
+        long withinMillisecond = hasSteeredWallClock ? nanos % 1_000_000 * driftPartsPerMillion / 1_000_000 : 0;
+        return nanos / 1_000_000 * driftPartsPerMillion + withinMillisecond;
     }
 }

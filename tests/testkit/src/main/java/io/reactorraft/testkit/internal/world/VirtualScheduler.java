@@ -51,9 +51,12 @@ public final class VirtualScheduler implements Scheduler {
         return createWorker().schedulePeriodically(task, initialDelay, period, unit);
     }
 
+    /** As Reactor's own schedulers: nanoseconds are monotonic, and other units tell the time of day. */
     @Override
     public long now(TimeUnit unit) {
-        return unit.convert(process.nanoTime(), TimeUnit.NANOSECONDS);
+        return unit == TimeUnit.NANOSECONDS
+                ? process.nanoTime()
+                : unit.convert(process.wallMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

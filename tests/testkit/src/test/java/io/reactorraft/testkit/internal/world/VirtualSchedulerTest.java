@@ -49,7 +49,8 @@ class VirtualSchedulerTest {
         assertThat(seen).containsExactly("fast");
         pass(Duration.ofMillis(20));
         assertThat(seen).containsExactly("fast", "right");
-        assertThat(fast.now(TimeUnit.MILLISECONDS)).isEqualTo(1030);
+        assertThat(TimeUnit.NANOSECONDS.toMillis(fast.now(TimeUnit.NANOSECONDS)))
+                .isEqualTo(1030);
     }
 
     @Test

@@ -1,0 +1,225 @@
+package io.reactorraft.simulation.deployment;
+
+import io.reactorraft.spi.GroupStore;
+import io.reactorraft.testkit.SimulatedProcess;
+import io.reactorraft.testkit.SimulatedWorld;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
+
+/** The database of a run. Each process has its own way to it, on which calls are delayed, refused, lost or held back. */
+final class SimulatedStore {
+    static final String GROUP = "simulated/default";
+    static final String RECORD = "group";
+
+    private final Stage stage;
+    private final SimulatedWorld world;
+    private final Map<String, GroupStore.Versioned> records = new TreeMap<>();
+    private final Map<SimulatedProcess, Fault> ownFaults = new HashMap<>();
+    private final List<Consumer<Write>> watchers = new ArrayList<>();
+    private final List<Runnable> held = new ArrayList<>();
+    private Predicate<Write> holds = write -> false;
+    private Fault fault = Fault.NONE;
+    private long calls;
+
+    /** What is wrong with the way to the store. */
+    enum Fault {
+        NONE,
+        /** A call takes up to 200 ms each way. */
+        BUSY,
+        /** Every change fails, as after a failover to a replica. */
+        READ_ONLY,
+        /** A call takes up to two seconds each way. */
+        SLOW,
+        /** Every call fails at once. */
+        REFUSES,
+        /** No call arrives, and none is answered. */
+        SILENT,
+        /** Half of the calls take effect, and then fail or get no answer. */
+        LOSES_ANSWERS,
+        /** Half of the changes take effect up to 40 s after the caller has given up. */
+        WRITES_LATE
+    }
+
+    /** A replace, whether it succeeds or not. */
+    record Write(SimulatedProcess by, String name, GroupStore.Versioned value) {
+        boolean isOfRecord() {
+            return name.equals(RECORD);
+        }
+    }
+
+    SimulatedStore(Stage stage) {
+        this.stage = stage;
+        this.world = stage.world();
+    }
+
+    GroupStore of(SimulatedProcess process) {
+        return new Connection(process);
+    }
+
+    /** The records by name, as an operator can read and change them. */
+    Map<String, GroupStore.Versioned> records() {
+        return records;
+    }
+
+    long calls() {
+        return calls;
+    }
+
+    /** For all processes without a fault of their own. */
+    void fail(Fault how) {
+        world.tell("store", () -> "has the fault " + how);
+        fault = how;
+    }
+
+    void fail(Instance instance, Fault how) {
+        world.tell("store", () -> "has the fault " + how + " for " + instance.name());
+        ownFaults.put(instance.process(), how);
+    }
+
+    void heal() {
+        fail(Fault.NONE);
+        ownFaults.clear();
+        release();
+    }
+
+    /** The watcher is told each write that has taken effect, before its sender is. */
+    void watch(Consumer<Write> watcher) {
+        watchers.add(watcher);
+    }
+
+    /** Such writes stay on their way until {@link #release}. */
+    void hold(Predicate<Write> which) {
+        holds = which;
+    }
+
+    boolean holdsAny() {
+        return !held.isEmpty();
+    }
+
+    void release() {
+        holds = write -> false;
+        List<Runnable> late = List.copyOf(held);
+        held.clear();
+        late.forEach(Runnable::run);
+    }
+
+    private boolean write(Write write, long expectedVersion) {
+        GroupStore.Versioned present = records.get(write.name);
+        boolean fits = expectedVersion == (present == null ? GroupStore.ABSENT : present.version());
+        world.tell(
+                "store",
+                () -> (fits ? "takes " : "refuses ") + write.name + " " + write.value.version() + " from "
+                        + write.by.address());
+        if (fits) {
+            records.put(write.name, write.value);
+            watchers.forEach(watcher -> watcher.accept(write));
+        }
+        return fits;
+    }
+
+    private final class Connection implements GroupStore {
+        private final SimulatedProcess process;
+
+        Connection(SimulatedProcess process) {
+            this.process = process;
+        }
+
+        @Override
+        public Mono<Versioned> read(String group, String name) {
+            return call(false, null, () -> Optional.ofNullable(records.get(name)))
+                    .flatMap(Mono::justOrEmpty);
+        }
+
+        @Override
+        public Mono<Boolean> replace(String group, String name, long expectedVersion, Versioned next) {
+            if (!group.equals(GROUP)
+                    || name.length() > MAX_NAME_LENGTH
+                    || next.version() <= expectedVersion
+                    || next.value().remaining() > MAX_VALUE_BYTES) {
+                world.violation("a write breaks the contract of a store: " + group + " " + name + " " + next);
+            }
+            Write write = new Write(process, name, next);
+            return call(true, write, () -> write(write, expectedVersion));
+        }
+
+        @Override
+        public Flux<String> names(String group) {
+            return call(false, null, () -> List.copyOf(records.keySet())).flatMapIterable(names -> names);
+        }
+
+        @Override
+        public Mono<Void> remove(String group, String name) {
+            return call(true, null, () -> {
+                        world.tell("store", () -> "removes " + name + " for " + process.address());
+                        return records.remove(name) != null;
+                    })
+                    .then();
+        }
+
+        /** A call that is on its way arrives, even if it is cancelled or its process ends. */
+        private <T> Mono<T> call(boolean changes, @Nullable Write write, Supplier<T> effect) {
+            return Mono.create(sink -> {
+                calls++;
+                Fault now = ownFaults.getOrDefault(process, fault);
+                Answer<T> answer = new Answer<>(process, sink);
+                if (write != null && holds.test(write)) {
+                    held.add(() -> answer.after(travel(now), effect.get()));
+                } else if (now == Fault.REFUSES || (now == Fault.READ_ONLY && changes)) {
+                    answer.after(travel(now), null);
+                } else if (now == Fault.WRITES_LATE && changes && world.percent(50)) {
+                    stage.count(Reached.LATE_WRITE);
+                    world.after(PATIENCE.toNanos() + stage.nanosUpTo(40_000), effect::get);
+                } else if (now != Fault.SILENT) {
+                    world.after(travel(now), () -> reply(now, answer, effect.get()));
+                }
+            });
+        }
+
+        private <T> void reply(Fault now, Answer<T> answer, T result) {
+            if (now == Fault.LOSES_ANSWERS && world.percent(50)) {
+                stage.count(Reached.LOST_ANSWER);
+                answer.after(world.percent(50) ? travel(now) : 2 * PATIENCE.toNanos(), null);
+            } else {
+                answer.after(travel(now), result);
+            }
+        }
+
+        private long travel(Fault now) {
+            return stage.nanosUpTo(now == Fault.SLOW ? 2_000 : now == Fault.BUSY ? 200 : 5);
+        }
+    }
+
+    private static final class Answer<T> {
+        private final SimulatedProcess process;
+        private final MonoSink<T> sink;
+        private boolean isCancelled;
+
+        Answer(SimulatedProcess process, MonoSink<T> sink) {
+            this.process = process;
+            this.sink = sink;
+            sink.onCancel(() -> isCancelled = true);
+        }
+
+        /** Without a result, the call fails. */
+        void after(long nanos, @Nullable T result) {
+            process.after(nanos, () -> {
+                if (result != null) {
+                    sink.success(result);
+                } else if (!isCancelled) {
+                    sink.error(new IllegalStateException("the connection to the store is broken"));
+                }
+            });
+        }
+    }
+}
