@@ -135,7 +135,8 @@ final class RecordSearch {
                 .filter(each -> leadsTo(seen, each))
                 .map(Answer::address)
                 .toList();
-        if (!seeds.isEmpty() && seen.mayServe()) {
+        boolean hasSecret = !seen.record().getSecret().isEmpty(); // it comes with the first renewal
+        if (!seeds.isEmpty() && seen.mayServe() && hasSecret) {
             records.readiness().signOfGroup();
             return Mono.just(new Search.Join(seen.record().getOrigin(), seeds));
         }

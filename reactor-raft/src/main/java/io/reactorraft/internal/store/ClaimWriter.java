@@ -32,9 +32,9 @@ final class ClaimWriter {
     private final StoreContext context;
     private final Blobs blobs;
     private final String memberId;
-    private @Nullable Base base;
+    private @Nullable Spill base;
 
-    private record Base(BlobName name, Inventory inventory, long nanos) {}
+    private record Spill(BlobName name, Inventory inventory, long nanos) {}
 
     ClaimWriter(StoreContext context, Blobs blobs, String memberId) {
         this.context = context;
@@ -48,7 +48,7 @@ final class ClaimWriter {
     }
 
     Mono<GroupRecord.Builder> into(GroupRecord.Builder record, Inventory now) {
-        Base known = base;
+        Spill known = base;
         StoredClaims changed =
                 difference(now, known == null ? Map.of() : known.inventory().parts());
         boolean isBlobDue = known == null || context.since(known.nanos()).compareTo(BLOB_PAUSE) >= 0;
@@ -62,7 +62,7 @@ final class ClaimWriter {
                         memberId,
                         difference(now, Map.of()).toByteString())
                 .map(name -> {
-                    base = new Base(name, now, context.nanoTime());
+                    base = new Spill(name, now, context.nanoTime());
                     return record.setClaimsBase(name).setClaims(difference(now, now.parts()));
                 });
     }
