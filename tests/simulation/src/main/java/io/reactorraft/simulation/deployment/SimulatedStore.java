@@ -179,7 +179,7 @@ final class SimulatedStore {
                     answer.after(travel(now), null);
                 } else if (now == Fault.WRITES_LATE && changes && world.percent(50)) {
                     stage.count(Reached.LATE_WRITE);
-                    world.after(PATIENCE.toNanos() + stage.nanosUpTo(40_000), effect::get);
+                    world.after(PATIENCE.toNanos() + stage.nanosUpTo(40_000), () -> answer.after(0, effect.get()));
                 } else if (now != Fault.SILENT) {
                     world.after(travel(now), () -> reply(now, answer, effect.get()));
                 }

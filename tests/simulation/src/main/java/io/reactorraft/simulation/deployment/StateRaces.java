@@ -73,11 +73,15 @@ final class StateRaces {
         return instance.coordination().map("settings", Codec.int64());
     }
 
+    /** Right after its replace, or after a write and before the next save. */
     static boolean founderDies(StoreScene scene) {
         Line saved = endOrCrash(scene);
         Instance founder = scene.controller.start();
         scene.expectTakeover(TAKEOVER_MILLIS);
-        scene.stage.passUpTo(scene.world.percent(50) ? 0 : 100);
+        if (scene.world.percent(50)) {
+            scene.store.hold(write -> write.name().startsWith(StoredRecords.STATE));
+            scene.write();
+        }
         scene.lose(List.of(founder));
         scene.recoverWith(saved);
         return true;

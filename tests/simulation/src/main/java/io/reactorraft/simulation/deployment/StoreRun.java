@@ -20,7 +20,7 @@ public final class StoreRun {
             new Scenario(Reached.ALL_DIE, ANY_SIZE, true, StoreTimes::allDie),
             new Scenario(Reached.LONG_OUTAGE, ANY_SIZE, true, StoreTimes::longOutage),
             new Scenario(Reached.STUCK_NEWCOMERS, ANY_SIZE, true, StoreTimes::stuckNewcomers),
-            new Scenario(Reached.IDLE_GROUP, ANY_SIZE, true, StoreTimes::idle),
+            new Scenario(Reached.IDLE_GROUP, 7, true, StoreTimes::idle),
             new Scenario(Reached.SURVIVOR_HANGS, 2, false, StoreRaces::survivorHangs),
             new Scenario(Reached.VOTER_OF_TWO_LACKS_THE_STORE, 2, false, StoreRaces::leaderAloneLacksTheStore),
             new Scenario(Reached.LEADER_OF_FOUR_LACKS_THE_STORE, 4, false, StoreRaces::leaderAloneLacksTheStore),

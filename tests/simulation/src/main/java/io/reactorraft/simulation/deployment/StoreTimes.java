@@ -31,7 +31,7 @@ final class StoreTimes {
         scene.holdLock(scene.allBut(leader).get(0));
         scene.keepWrites(() -> {
             scene.controller.stop(leader, 0);
-            scene.stage.passUpTo(100);
+            scene.stage.pass(scene.world.between(2, 20));
             scene.stage.staying().forEach(each -> scene.controller.stop(each, 0));
             scene.awaitStops();
             start(scene, scene.controller.replicas());

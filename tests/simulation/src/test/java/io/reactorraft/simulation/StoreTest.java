@@ -1,0 +1,72 @@
+package io.reactorraft.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.harness.Campaigns;
+import io.reactorraft.simulation.deployment.StoreRun;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A group that meets in a store keeps its promises, and the simulation notices each rule that is broken. */
+@Tag("campaign")
+class StoreTest {
+
+    /** So many seeds play each scenario once. */
+    private static final int ONE_ROUND = 64;
+
+    private final StringWriter out = new StringWriter();
+
+    @Test
+    void nothingIsViolatedAndAllIsReached() {
+        int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(300, ONE_ROUND);
+
+        assertThat(run("deployment", "--store", "--seeds", "1.." + seeds))
+                .as("%s", out)
+                .isZero();
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 7, 12})
+    void aSeedGivesTheSameRunWhetherItIsToldOrNot(long seed) {
+        List<String> story = new ArrayList<>();
+
+        assertThat(StoreRun.run(seed, story::add)).isEqualTo(StoreRun.run(seed, null));
+        assertThat(story).anyMatch(line -> line.contains("store takes group"));
+    }
+
+    /** Each bug has all classes loaded once more, so a short campaign tries one. */
+    static Stream<String> bugs() throws IOException {
+        return SeededBug.readAll(Path.of("seeded-bugs")).stream()
+                .map(SeededBug::id)
+                .filter(id -> id.startsWith(Campaigns.areFull() ? "D" : "D13"));
+    }
+
+    /** A check has to notice the bug. A run that throws or hangs tells no time. */
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void aBrokenRuleIsNoticed(String bug) {
+        String command =
+                "bugs --no-control --seeds 1000 --patches seeded-bugs --sources ../../reactor-raft/src/main/java "
+                        + bug;
+
+        assertThat(run(command.split(" "))).as("%s", out).isZero();
+        assertThat(out.toString())
+                .containsPattern(bug + ": simulation store seed \\d+: [a-z :]*\\[\\d")
+                .doesNotContain("a task failed");
+    }
+
+    private int run(String... arguments) {
+        return SimulationMain.execute(new PrintWriter(out, true), new PrintWriter(out, true), arguments);
+    }
+}
