@@ -3,6 +3,7 @@ package io.reactorraft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.simulation.deployment.StoreRun;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,14 +46,14 @@ class StoreTest {
         assertThat(story).anyMatch(line -> line.contains("store takes group"));
     }
 
-    /** Each bug has all classes loaded once more, so a short campaign tries one. */
     static Stream<String> bugs() throws IOException {
         return SeededBug.readAll(Path.of("seeded-bugs")).stream()
                 .map(SeededBug::id)
-                .filter(id -> id.startsWith(Campaigns.areFull() ? "D" : "D13"));
+                .filter(id -> id.startsWith("D"));
     }
 
     /** A check has to notice the bug. A run that throws or hangs tells no time. */
+    @FullCampaign
     @ParameterizedTest
     @MethodSource("bugs")
     void aBrokenRuleIsNoticed(String bug) {

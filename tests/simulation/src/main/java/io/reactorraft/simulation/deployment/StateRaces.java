@@ -36,7 +36,8 @@ final class StateRaces {
         scene.faults.moveTo(lagging, 1, false);
         Line kept = scene.write();
         scene.stage.pass(500);
-        scene.lose(scene.allBut(best).stream().filter(Instance::votes).toList());
+        // The machine of a killed leader would still deliver what the lagging member lacks.
+        scene.allBut(best).stream().filter(Instance::votes).toList().forEach(scene.controller::vanish);
         scene.faults.heal();
         scene.store.hold(write -> write.by().equals(best.process()));
         boolean isSlow = scene.stage.await(TAKEOVER_MILLIS, scene.store::holdsAny);
@@ -75,10 +76,11 @@ final class StateRaces {
 
     /** Right after its replace, or after a write and before the next save. */
     static boolean founderDies(StoreScene scene) {
-        Line saved = endOrCrash(scene);
+        boolean serves = scene.world.percent(50);
+        Line saved = serves ? endInOrder(scene) : endOrCrash(scene);
         Instance founder = scene.controller.start();
         scene.expectTakeover(TAKEOVER_MILLIS);
-        if (scene.world.percent(50)) {
+        if (serves) {
             scene.store.hold(write -> write.name().startsWith(StoredRecords.STATE));
             scene.write();
         }
