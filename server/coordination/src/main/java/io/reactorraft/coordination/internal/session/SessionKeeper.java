@@ -11,6 +11,7 @@ import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
@@ -57,6 +58,7 @@ final class SessionKeeper {
     private int unsettled; // sessions that are being opened or ended
     private int membership; // counts those that have ended
     private boolean leaves;
+    private @Nullable Throwable beatFailure; // since the last confirmed heartbeat
 
     /** A new session, and when and in which membership it was asked for. */
     private record Opened(long id, long sent, int membership) {}
@@ -140,7 +142,13 @@ final class SessionKeeper {
 
     /** The session must not be trusted any longer. Opens the next one. */
     void distrust(long id) {
-        lose(id, outOfTouch());
+        Throwable cause = beatFailure;
+        lose(
+                id,
+                cause == null
+                        ? outOfTouch()
+                        : new RaftException.OutcomeUnknown(
+                                outOfTouch().getMessage() + ". Its heartbeat has failed: " + cause.getMessage()));
     }
 
     /** The next group may know nothing of this session, nor of a session that is being opened. Opens the next one there. */
@@ -223,6 +231,7 @@ final class SessionKeeper {
                 .publishOn(workers.owner())
                 .subscribe(alive -> confirm(id, alive, sent), error -> {
                     if (id == session) {
+                        beatFailure = error;
                         nextBeat.update(after(retryNanos(), () -> beat(id)));
                     }
                 });
@@ -251,6 +260,7 @@ final class SessionKeeper {
     private void trustUntil(long until) {
         long id = session;
         trustedUntil = until;
+        beatFailure = null;
         nextCheck.update(after(until - workers.nanoTime().getAsLong(), () -> distrust(id)));
     }
 

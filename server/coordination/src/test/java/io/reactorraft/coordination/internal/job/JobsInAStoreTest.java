@@ -207,6 +207,24 @@ class JobsInAStoreTest {
         assertThat(events).containsExactly(JobEvent.Kind.BEGAN, JobEvent.Kind.SUCCEEDED);
     }
 
+    @Test
+    void aHolderIsToldThatTheStoreHasCostItsLock() {
+        CompletableFuture<Object> held = new Replica(Duration.ZERO)
+                .coordination
+                .lock("stock")
+                .hold(grant -> Mono.never())
+                .toFuture();
+        passUntil(() -> false);
+
+        isAway = true;
+        passUntil(held::isDone);
+
+        assertThat(held)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("lease in the store: connection refused");
+    }
+
     /** The file has the records of a killed instance: name, version and value. It never changes. */
     @Test
     void opensFormatOne() throws IOException {
