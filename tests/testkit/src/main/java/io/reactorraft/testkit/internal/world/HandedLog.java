@@ -14,6 +14,7 @@ final class HandedLog {
     String vote = "";
     long ledTerm; // by this start of the process; 0: none
     long offered; // to others, in that term
+    private long firstOfLedTerm = Long.MAX_VALUE; // the lowest index of that term among the offered entries
     long commit;
 
     long last() {
@@ -21,12 +22,20 @@ final class HandedLog {
     }
 
     void leads(long newTerm) {
-        offered = newTerm == ledTerm ? offered : 0;
+        if (newTerm != ledTerm) {
+            offered = 0;
+            firstOfLedTerm = Long.MAX_VALUE;
+        }
         ledTerm = newTerm;
     }
 
-    void offers(long index) {
-        offered = Math.max(offered, index);
+    /** The leader sends these entries, which follow this index. */
+    void offers(long previousIndex, List<Entry> sent) {
+        offered = Math.max(offered, previousIndex + sent.size());
+        sent.stream()
+                .filter(entry -> entry.getTerm() == ledTerm)
+                .findFirst()
+                .ifPresent(first -> firstOfLedTerm = Math.min(firstOfLedTerm, first.getIndex()));
     }
 
     /** -1: not held. */
@@ -35,6 +44,19 @@ final class HandedLog {
             return baseTerm;
         }
         return index < base || index > last() ? -1 : terms[(int) (index - base - 1)];
+    }
+
+    /** As {@link #termAt}, up to {@link #knownLast}. */
+    long knownTermAt(long index) {
+        return index > last() && index <= knownLast() ? ledTerm : termAt(index);
+    }
+
+    /**
+     * As {@link #last}, but a leader's log also has the entries of its own term that it has sent and not yet handed to its disk (thesis
+     * §10.2.1). They count only if they follow the handed entries without a gap: a full disk may have refused entries of earlier terms.
+     */
+    long knownLast() {
+        return ledTerm == term && firstOfLedTerm <= last() + 1 ? Math.max(last(), offered) : last();
     }
 
     void append(List<Entry> appended) {

@@ -191,7 +191,7 @@ public final class Safety {
      * (figure 2).
      */
     private void checkCommitRule(String id, HandedLog log, long commit) {
-        long term = log.termAt(commit);
+        long term = log.knownTermAt(commit);
         check(
                 term == log.term,
                 () -> id + " leads term " + log.term + " and commits index " + commit + " of term " + term
@@ -267,10 +267,8 @@ public final class Safety {
     /** Its full disk has refused what was handed to it: only what it holds counts, and what a leader has offered. */
     void refused(String id) {
         HandedLog log = log(id);
-        long offered = log.offered;
         long ledTerm = log.ledTerm;
         restarted(id);
-        log.offers(offered);
         log.ledTerm = ledTerm;
     }
 
@@ -304,7 +302,7 @@ public final class Safety {
             case MSG_APPEND -> {
                 leads(id, message.getTerm());
                 tells(id, message.getCommit());
-                log(id).offers(message.getIndex() + message.getEntriesCount());
+                log(id).offers(message.getIndex(), message.getEntriesList());
             }
             case MSG_VOTE_RESPONSE -> {
                 if (!message.getReject()) {
@@ -322,14 +320,17 @@ public final class Safety {
         }
     }
 
-    /** A leader says that this is committed, perhaps before its own disk notes it. */
+    /**
+     * A leader says that this is committed, perhaps before its own disk has the entry. The commit is judged now, by the leader's voters:
+     * followers may already have applied a change of the voters for which the leader's disk is too slow.
+     */
     private void tells(String id, long commit) {
         HandedLog log = log(id);
-        if (commit > told && commit <= log.last() && log.ledTerm == log.term) {
+        if (commit > told && commit <= log.knownLast() && log.ledTerm == log.term) {
             told = commit;
             checkCommitRule(id, log, commit);
             for (long index = committed.size() + 1L; index <= commit; index++) {
-                learn(index, new Committed(log.termAt(index), log.term, id));
+                learn(index, new Committed(log.knownTermAt(index), log.term, id));
             }
         }
     }
@@ -440,6 +441,8 @@ public final class Safety {
             return;
         }
         checkCommitted(id, index, term, "applies");
+        // Others may have committed the entry. But after a crash, this node's state would be ahead of its log.
+        check(index <= log(id).last(), () -> id + " applies index " + index + " before it hands the entry to its disk");
     }
 
     private void checkCommitted(String id, long index, long term, String does) {
@@ -455,7 +458,7 @@ public final class Safety {
     /** A commit index may wait for its disk, and what it commits is applied meanwhile: then a majority must hold that. */
     private void learnUpTo(String id, long index) {
         for (long next = committed.size() + 1L; next <= index; next++) {
-            long term = log(id).termAt(next);
+            long term = log(id).knownTermAt(next);
             if (term < 0 || !isHeldByMost(id, next, term)) {
                 return;
             }

@@ -14,15 +14,26 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each property is seen to fail where a node breaks it, and to hold where none does. */
 class SafetyTest {
+    /** The new voters have no majority without the disk of n1. */
+    private static final ConfState JOINT = ConfState.newBuilder()
+            .addAllVoters(List.of("n1", "n4"))
+            .addAllVotersOutgoing(List.of("n1", "n2", "n3"))
+            .build();
+
     private final Story story = new Story(new VirtualTime(), null);
     private final Map<String, DurableLog> disks = new HashMap<>();
     private final ConfState voters =
             ConfState.newBuilder().addAllVoters(List.of("n1", "n2", "n3")).build();
-    private final Safety safety =
-            new Safety(story, id -> disks.computeIfAbsent(id, unknown -> new DurableLog()), id -> List.of(voters));
+    private final Map<String, ConfState> changedVoters = new HashMap<>();
+    private final Safety safety = new Safety(
+            story,
+            id -> disks.computeIfAbsent(id, unknown -> new DurableLog()),
+            id -> List.of(changedVoters.getOrDefault(id, voters)));
 
     /** n1 leads term 2; entries 1 and 2 are on all disks, and the first is committed. */
     @BeforeEach
@@ -207,14 +218,61 @@ class SafetyTest {
     /** Phased seed 40194 of whole nodes: the leader's own disk may be the slowest. */
     @Test
     void anEntryMayBeAcknowledgedBeforeTheLeadersOwnDiskIsAskedForIt() {
-        safety.sent(
-                "n1",
-                message(MessageType.MSG_APPEND, 2, 2).toBuilder()
-                        .addEntries(entry(3, 2, "c"))
-                        .build());
-        write("n2", state(2, "n1", 0), entry(3, 2, "c"));
+        replicateAheadOfTheLeadersDisk("n2");
         safety.sent("n2", message(MessageType.MSG_APPEND_RESPONSE, 2, 3));
         assertThat(story.violation()).isNull();
+    }
+
+    /** Phased seed 940000009 of members. {@code SlowLeaderDiskTest}, in the core, shows that such a commit is safe. */
+    @ParameterizedTest
+    @EnumSource(names = {"MSG_APPEND", "MSG_HEARTBEAT"})
+    void aCommitIsJudgedByTheLeadersVotersThoughAFollowerHasLaterOnes(MessageType notice) {
+        changedVoters.put("n2", JOINT);
+        replicateAheadOfTheLeadersDisk("n2", "n3");
+        tellCommit(notice, 3);
+        safety.applied("n2", 3, 2);
+        assertThat(story.violation()).isNull();
+    }
+
+    @Test
+    void aLeaderThatAppliesAheadOfItsDiskIsNoticed() {
+        replicateAheadOfTheLeadersDisk("n2", "n3");
+        tellCommit(MessageType.MSG_APPEND, 3);
+        safety.applied("n1", 3, 2);
+        assertViolated("n1 applies index 3 before it hands the entry to its disk");
+    }
+
+    @Test
+    void aLeaderThatCommitsAheadOfItsDiskWithoutAMajorityIsNoticed() {
+        replicateAheadOfTheLeadersDisk("n2");
+        tellCommit(MessageType.MSG_APPEND, 3);
+        assertViolated("n1 commits index 3 of term 2, which is not durable on a majority");
+    }
+
+    @Test
+    void aLeaderThatCommitsAheadOfItsDiskWithHalfOfAJointQuorumIsNoticed() {
+        changedVoters.put("n1", JOINT);
+        replicateAheadOfTheLeadersDisk("n2", "n3");
+        tellCommit(MessageType.MSG_APPEND, 3);
+        assertViolated("n1 commits index 3 of term 2, which is not durable on a majority");
+    }
+
+    @Test
+    void aHeartbeatMakesNoEntryCommittedThatLacksAMajority() {
+        replicateAheadOfTheLeadersDisk("n2");
+        tellCommit(MessageType.MSG_HEARTBEAT, 3);
+        safety.applied("n2", 3, 2);
+        assertViolated("n2 applies index 3 of term 2, where nothing is committed");
+    }
+
+    @Test
+    void aLaterLeaderMustHaveWhatWasCommittedAheadOfTheFormerLeadersDisk() {
+        replicateAheadOfTheLeadersDisk("n2", "n3");
+        tellCommit(MessageType.MSG_APPEND, 3);
+        write("n1", state(3, "n1", 1));
+        write("n2", state(3, "n1", 0));
+        safety.sent("n1", message(MessageType.MSG_HEARTBEAT, 3, 0));
+        assertViolated("leader completeness: n1 leads term 3 without the entry at index 3");
     }
 
     @Test
@@ -235,6 +293,23 @@ class SafetyTest {
     void anEntryMayBeAppliedWhileItsCommitIndexWaitsForTheDisk() {
         safety.applied("n3", 2, 2); // all have it
         assertThat(story.violation()).isNull();
+    }
+
+    /** The leader sends entry 3, which it has not handed to its own disk. These followers make the entry durable. */
+    private void replicateAheadOfTheLeadersDisk(String... followers) {
+        Entry entry = entry(3, 2, "c");
+        safety.sent(
+                "n1",
+                message(MessageType.MSG_APPEND, 2, 2).toBuilder()
+                        .addEntries(entry)
+                        .build());
+        for (String follower : followers) {
+            write(follower, state(2, "n1", 0), entry);
+        }
+    }
+
+    private void tellCommit(MessageType type, long commit) {
+        safety.sent("n1", message(type, 2, commit).toBuilder().setCommit(commit).build());
     }
 
     private void assertViolated(String what) {
