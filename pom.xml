@@ -537,6 +537,7 @@
         <directory>${maven.multiModuleProjectDirectory}</directory>
         <includes>
           <include>LICENSE</include>
+          <include>NOTICE</include>
         </includes>
         <targetPath>META-INF</targetPath>
       </resource>
@@ -676,7 +677,15 @@
             <transformers>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-              <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer"/>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
+                <!-- By default, the merged file begins with a claim that the Apache Software Foundation wrote this software. -->
+                <addHeader>false</addHeader>
+                <projectName>${project.name}</projectName>
+                <copyright>${project.name}</copyright>
+                <preamble3 xml:space="preserve">This file has the notices of </preamble3>
+                <organizationName>Reactor Raft and of the libraries in this jar</organizationName>
+                <organizationURL>see also LICENSE</organizationURL>
+              </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                 <resource>META-INF/LICENSE</resource>
                 <file>${maven.multiModuleProjectDirectory}/LICENSE</file>

@@ -1,9 +1,12 @@
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks what {@code mvn install} left in a local repository: the BOM and each artefact that it lists stand alone, with sources. */
+/** Checks what {@code mvn install} left in a local repository: the BOM and each artefact that it lists stand alone, with sources and the notice. */
 final class Installed {
     private static final String BOM = "reactor-raft-bom";
 
@@ -23,11 +26,22 @@ final class Installed {
             if (!Files.exists(file(args, artifact, "-sources.jar"))) {
                 faults.add(artifact + " has no sources");
             }
+            if (!givesCredit(file(args, artifact, ".jar"))) {
+                faults.add(artifact + " has no NOTICE that names etcd-io/raft and cockroachdb/datadriven");
+            }
         }
         if (!faults.isEmpty()) {
             throw new AssertionError(String.join("\n", faults));
         }
         System.out.println(listed.size() + " installed artefacts and their BOM stand alone.");
+    }
+
+    private static boolean givesCredit(Path jar) throws IOException {
+        try (FileSystem files = FileSystems.newFileSystem(jar)) {
+            Path notice = files.getPath("META-INF/NOTICE");
+            String text = Files.exists(notice) ? Files.readString(notice) : "";
+            return text.contains("etcd-io/raft") && text.contains("cockroachdb/datadriven");
+        }
     }
 
     private static Path file(String[] args, String artifact, String suffix) {
