@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.reactorraft</groupId>
     <artifactId>reactor-raft-libraries-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>libraries/pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft</artifactId>
@@ -16,6 +16,7 @@
     <module.name>io.reactorraft</module.name>
     <!-- Its tests compute, each on one thread: two classes run at once, each in a JVM of its own. -->
     <forkCount>2</forkCount>
+    <facts.directory>${project.build.directory}/generated-sources/facts</facts.directory>
   </properties>
 
   <dependencies>
@@ -53,6 +54,58 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <!-- Writes the version and the commit into BuildFacts. The build also works without Git. Since the repository is named,
+             sources that lie within another clone do not get the commit of that clone. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>build-facts</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="git" dir="${project.basedir}/.." failifexecutionfails="false" outputproperty="git.commit" errorproperty="git.error">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=8 --exclude=*"/>
+                </exec>
+                <property name="git.commit" value=""/>
+                <copy todir="${project.build.directory}/antrun/facts" overwrite="true">
+                  <fileset dir="src/main/java-templates"/>
+                  <filterchain>
+                    <expandproperties/>
+                  </filterchain>
+                </copy>
+                <!-- An unchanged file keeps its time, or each build would compile the module again. -->
+                <copy todir="${facts.directory}" overwrite="true">
+                  <fileset dir="${project.build.directory}/antrun/facts">
+                    <different targetdir="${facts.directory}"/>
+                  </fileset>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${facts.directory}</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

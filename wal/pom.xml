@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.reactorraft</groupId>
     <artifactId>reactor-raft-libraries-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../reactor-raft/libraries/pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-wal</artifactId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.reactorraft</groupId>
     <artifactId>reactor-raft-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>reactor-raft-protobuf</artifactId>
@@ -54,7 +54,6 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.0</version>
         <executions>
           <execution>
             <goals>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.reactorraft</groupId>
     <artifactId>reactor-raft-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raft-integration</artifactId>
@@ -40,6 +40,16 @@
     <dependency>
       <groupId>io.reactorraft</groupId>
       <artifactId>raft-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-sql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.reactorraft</groupId>
     <artifactId>reactor-raft-spring-boot-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../server/spring/pom.xml</relativePath>
   </parent>
   <artifactId>raft-job-campaigns</artifactId>

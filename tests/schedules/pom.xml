@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.reactorraft</groupId>
   <artifactId>raft-schedules</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0</version>
 
   <properties>
     <fray.version>0.9.2</fray.version>

@@ -10,6 +10,8 @@
   <root level="INFO">
     <appender-ref ref="stderr"/>
   </root>
+  <!-- The server's own first line names the version. -->
+  <logger name="io.reactorraft.RaftVersion" level="WARN"/>
   <!-- Clients that go away are everyday life, and every error that reaches a client is logged by us. -->
   <logger name="reactor.netty" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>

@@ -320,6 +320,7 @@ public final class RaftNodeBuilder<C, R> {
      * @throws IllegalArgumentException where something is missing or contradictory, naming it
      */
     public RaftNode<C, R> build() {
+        RaftVersion.log(groupId);
         if (isSelfManaged) {
             return buildSelfManaged();
         }

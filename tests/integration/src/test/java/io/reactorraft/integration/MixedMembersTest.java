@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.RaftVersion;
 import io.reactorraft.harness.Campaigns;
 import io.reactorraft.testkit.FreePorts;
 import java.net.http.HttpResponse;
@@ -40,6 +41,7 @@ class MixedMembersTest {
             if (!released.hasLocks()) {
                 assertLocksWaitForTheLastMember(members);
             }
+            assertEachMemberShowsItsVersion(members, released);
             // The way back leads over a snapshot and a log that the present build wrote.
             members.json("n1", "POST", "/v1/snapshot", "");
             load.awaitMore(SOME);
@@ -52,6 +54,27 @@ class MixedMembersTest {
             members.ids().forEach(load::assertAllOn);
             assertThat(written).isGreaterThan(SOME);
         }
+    }
+
+    /** The members n1 and n2 are upgraded, and n3 is not. */
+    private static void assertEachMemberShowsItsVersion(MemberProcesses members, Released released) {
+        assertThat(members.process("n1").errLines())
+                .filteredOn(line -> line.matches("\\d{4}-.*")) // the JVM may have written warnings before
+                .first()
+                .asString()
+                .contains("raft-server " + RaftVersion.text() + " starts as n1");
+        String present = RaftVersion.number() + " (" + RaftVersion.commit() + ")";
+        String old = MemberProcesses.read(released.file("status.json"))
+                .path("version")
+                .asText();
+        members.await("the version of each member", new Seldom(() -> {
+            String table = InThisJvm.run(List.of("status", "--endpoints=" + members.uri("n1", "")));
+            return shows(table, "n1", present) && shows(table, "n2", present) && shows(table, "n3", old);
+        }));
+    }
+
+    private static boolean shows(String table, String id, String version) {
+        return table.lines().anyMatch(row -> row.startsWith(id + " ") && row.contains("  " + version));
     }
 
     /** Members of the releases before locks do not say whether they have a state machine, so they are the hard case. */

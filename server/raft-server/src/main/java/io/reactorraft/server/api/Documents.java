@@ -8,6 +8,7 @@ import io.reactorraft.Leadership;
 import io.reactorraft.Member;
 import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
+import io.reactorraft.RaftVersion;
 import io.reactorraft.Role;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.coordination.serving.ClientSessions;
@@ -181,6 +182,7 @@ public final class Documents {
         body.put("id", replica.node().id());
         body.put("clusterId", replica.clusterId());
         body.put("version", version);
+        body.put("commit", RaftVersion.commit());
         body.put("term", status.leadership().term());
         body.put("role", EnumNames.of(status.leadership().role()));
         body.put("leader", status.leadership().leaderId());

@@ -1,5 +1,6 @@
 package io.reactorraft.server.cli;
 
+import io.reactorraft.RaftVersion;
 import io.reactorraft.server.cli.cluster.BackupCommand;
 import io.reactorraft.server.cli.cluster.LeadershipCommand;
 import io.reactorraft.server.cli.cluster.MemberCommand;
@@ -30,7 +31,6 @@ import io.reactorraft.server.cli.serve.CheckConfigCommand;
 import io.reactorraft.server.cli.serve.DemoCommand;
 import io.reactorraft.server.cli.serve.ServeCommand;
 import io.reactorraft.server.cli.serve.ServeOptions;
-import io.reactorraft.server.member.ServerVersion;
 import io.reactorraft.server.text.SettingText;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -215,7 +215,7 @@ public final class CommandLineInterface {
     private static void addStandardOptions(CommandLine command) {
         command.getCommandSpec()
                 .addMixin("standard", CommandSpec.forAnnotatedObject(new StandardOptions()))
-                .version("raft-server " + ServerVersion.text());
+                .version("raft-server " + RaftVersion.text());
         command.getSubcommands().values().forEach(CommandLineInterface::addStandardOptions);
     }
 
@@ -250,7 +250,7 @@ public final class CommandLineInterface {
                 description = "Shows this text.")
         boolean help;
 
-        @Option(names = "--version", versionHelp = true, description = "Shows the version.")
+        @Option(names = "--version", versionHelp = true, description = "Shows the version and the commit.")
         boolean version;
     }
 

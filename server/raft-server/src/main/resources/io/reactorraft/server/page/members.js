@@ -86,5 +86,5 @@ export function show(status) {
     byId('members-note').replaceChildren(...line.childNodes);
   }
   say(byId('cluster'), status.clusterId);
-  say(byId('self'), `as ${status.id} sees it · version ${status.version}`);
+  say(byId('self'), `as ${status.id} sees it · version ${status.version} (commit ${status.commit})`);
 }

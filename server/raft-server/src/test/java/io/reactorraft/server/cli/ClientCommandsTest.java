@@ -3,6 +3,7 @@ package io.reactorraft.server.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.RaftVersion;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.member.FakeServers;
 import io.reactorraft.server.member.Server;
@@ -266,10 +267,10 @@ class ClientCommandsTest {
         assertThat(status.code()).isZero();
         assertThat(status.out()).isEqualTo("""
                         cluster test, leader n1, term 3, revision 0, seen by n1
-                        MEMBER  ROLE     ALIVE  MATCH  STATE      PEERS AT        CLIENTS AT
-                        n1      leader   yes        9  replicate  127.0.0.1:7001  http://127.0.0.1:8001
-                        n2      learner  NO         4  probe      127.0.0.1:7002  -
-                        """);
+                        MEMBER  ROLE     ALIVE  MATCH  STATE      PEERS AT        CLIENTS AT             VERSION
+                        n1      leader   yes        9  replicate  127.0.0.1:7001  http://127.0.0.1:8001  1.2.3 (%s)
+                        n2      learner  NO         4  probe      127.0.0.1:7002  -                      -
+                        """.formatted(RaftVersion.commit()));
         Ran check = run("status", "--check");
         assertThat(check.code()).isEqualTo(1);
         assertThat(check.err()).isEqualTo("raft-server status: n2 is not heard from\n");

@@ -3,6 +3,7 @@ package io.reactorraft.server.cli;
 import static io.reactorraft.server.cli.Ran.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.RaftVersion;
 import io.reactorraft.server.cli.console.Results;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,10 +48,10 @@ class CommandLineInterfaceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--version", "serve --version", "demo --version", "wal inspect --version"})
-    void soIsTheVersion(String arguments) {
+    void eachCommandShowsTheVersionAndTheCommit(String arguments) {
         Ran ran = run(Map.of(), arguments.split(" ", -1));
         assertThat(ran.code()).isZero();
-        assertThat(ran.out()).isEqualTo("raft-server development\n");
+        assertThat(ran.out()).isEqualTo("raft-server " + RaftVersion.text() + "\n");
         assertThat(ran.err()).isEmpty();
     }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Member;
+import io.reactorraft.RaftVersion;
 import io.reactorraft.Role;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.proto.Command;
@@ -21,7 +22,8 @@ class StatusRouteTest {
             assertThat(status.status()).isEqualTo(200);
             assertThat(status.header("content-type")).isEqualTo("application/json");
             assertThat(status.body())
-                    .isEqualTo("{\"id\":\"n1\",\"clusterId\":\"test\",\"version\":\"1.2.3\",\"term\":3,"
+                    .isEqualTo("{\"id\":\"n1\",\"clusterId\":\"test\",\"version\":\"1.2.3\",\"commit\":\""
+                            + RaftVersion.commit() + "\",\"term\":3,"
                             + "\"role\":\"leader\",\"leader\":\"n1\",\"commitIndex\":8,\"appliedIndex\":7,"
                             + "\"lastIndex\":9,\"firstIndex\":1,\"revision\":0,\"compactedRevision\":0,"
                             + "\"electionInMillis\":1500,\"heartbeatInMillis\":100,\"alarms\":[],\"members\":["

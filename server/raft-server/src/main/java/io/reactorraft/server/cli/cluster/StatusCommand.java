@@ -10,14 +10,16 @@ import io.reactorraft.server.cli.remote.Endpoints;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code status}: the cluster as its leader sees it, or, where none is known, as whoever answers does. */
-@Command(name = "status", sortOptions = false, description = "Shows the members, and who leads.")
+@Command(name = "status", sortOptions = false, description = "Shows the members, their versions, and who leads.")
 public final class StatusCommand extends ClientCommand {
 
     @Option(
@@ -36,8 +38,9 @@ public final class StatusCommand extends ClientCommand {
                     check || endpoints.isRefused() ? ExitCode.REFUSED : ExitCode.NOT_APPLIED,
                     "no endpoint tells its status: " + endpoints.silence());
         }
-        List<String> alarms = check || !client.json() ? alarms(endpoints, status) : List.of();
-        root.out.print(client.json() ? status + System.lineSeparator() : table(status, alarms));
+        Map<String, JsonNode> others = check || !client.json() ? ofTheOthers(endpoints, status) : Map.of();
+        List<String> alarms = alarms(status, others);
+        root.out.print(client.json() ? status + System.lineSeparator() : table(status, others, alarms));
         String wrong = check ? wrong(status, alarms) : null;
         if (wrong == null) {
             return ExitCode.DONE;
@@ -83,49 +86,69 @@ public final class StatusCommand extends ClientCommand {
         return asSafe ? endpoints.ask(told, "/v1/status") : null;
     }
 
+    /** The status of each other member that answers, by its id. Only a member itself knows its version and its alarms. */
+    private static Map<String, JsonNode> ofTheOthers(Endpoints endpoints, JsonNode status) {
+        Map<String, JsonNode> others = new LinkedHashMap<>();
+        for (JsonNode member : status.path("members")) {
+            String id = member.path("id").asText();
+            boolean mayAnswer = member.path("active").asBoolean(true)
+                    && !id.equals(status.path("id").asText());
+            JsonNode own = mayAnswer ? of(member, endpoints) : null;
+            // Another member may answer at this address, for instance behind a forwarded port.
+            if (own != null) {
+                others.put(own.path("id").asText(), own);
+            }
+        }
+        return others;
+    }
+
     /** Those of all members: one in trouble gives up leadership, and then it alone knows why. */
-    private static List<String> alarms(Endpoints endpoints, JsonNode status) {
+    private static List<String> alarms(JsonNode status, Map<String, JsonNode> others) {
         List<String> all = new ArrayList<>();
         Set<JsonNode> known = new HashSet<>();
         for (JsonNode alarm : status.path("alarms")) {
             known.add(alarm);
             all.add(alarm.path("message").asText());
         }
-        for (JsonNode member : status.path("members")) {
-            String id = member.path("id").asText();
-            boolean mayAnswer = member.path("active").asBoolean(true)
-                    && !id.equals(status.path("id").asText());
-            JsonNode own = mayAnswer ? of(member, endpoints) : null;
-            if (own != null) {
-                for (JsonNode alarm : own.path("alarms")) {
-                    if (known.add(alarm)) { // each names its node, so this is no other one's
-                        all.add(id + ": " + alarm.path("message").asText());
-                    }
+        others.forEach((id, own) -> {
+            for (JsonNode alarm : own.path("alarms")) {
+                if (known.add(alarm)) { // each names its node, so this is no other one's
+                    all.add(id + ": " + alarm.path("message").asText());
                 }
             }
-        }
+        });
         return all;
     }
 
-    private static String table(JsonNode status, List<String> alarms) {
+    /** Releases up to 0.5 tell no commit. */
+    private static String version(@Nullable JsonNode status) {
+        if (status == null) {
+            return "-";
+        }
+        String number = status.path("version").asText("-");
+        return status.has("commit") ? number + " (" + status.path("commit").asText() + ")" : number;
+    }
+
+    private static String table(JsonNode status, Map<String, JsonNode> others, List<String> alarms) {
         String seen = "cluster " + status.path("clusterId").asText()
                 + ", leader " + status.path("leader").asText("none")
                 + ", term " + status.path("term").asLong()
                 + ", revision " + status.path("revision").asLong()
                 + ", seen by " + status.path("id").asText() + "\n";
-        Table table = new Table("MEMBER", "ROLE", "ALIVE", "MATCH", "STATE", "PEERS AT", "CLIENTS AT");
+        Table table = new Table("MEMBER", "ROLE", "ALIVE", "MATCH", "STATE", "PEERS AT", "CLIENTS AT", "VERSION");
         for (JsonNode member : status.path("members")) {
-            boolean leads =
-                    member.path("id").asText().equals(status.path("leader").asText(null));
+            String id = member.path("id").asText();
+            boolean leads = id.equals(status.path("leader").asText(null));
             String voting = member.path("voter").asBoolean() ? "voter" : "learner";
             table.row(
-                    member.path("id").asText(),
+                    id,
                     leads ? "leader" : voting,
                     member.path("active").isNull() ? "-" : member.path("active").asBoolean() ? "yes" : "NO",
                     member.path("match").asText("-"),
                     member.path("state").asText("-"),
                     member.path("address").asText(),
-                    member.path("http").asText("-"));
+                    member.path("http").asText("-"),
+                    version(id.equals(status.path("id").asText()) ? status : others.get(id)));
         }
         StringBuilder text = new StringBuilder(seen).append(table.text());
         for (JsonNode part : status.path("parts")) {

@@ -1,12 +1,12 @@
 package io.reactorraft.server.cli.serve;
 
+import io.reactorraft.RaftVersion;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.Logging;
 import io.reactorraft.server.cli.console.Signals;
 import io.reactorraft.server.cli.console.Subcommand;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.server.member.ServerVersion;
 import io.reactorraft.server.text.HostPort;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,7 +71,7 @@ public final class DemoCommand extends Subcommand implements Callable<Integer> {
 
     private int run(List<ServerConfig> configs, DemoFolder folder, Mono<Void> asked) {
         List<Server> servers = configs.stream()
-                .map(config -> new Server(config, ServerVersion.text()))
+                .map(config -> new Server(config, RaftVersion.number()))
                 .toList();
         Mono<Integer> life = Flux.merge(servers.stream().map(Server::start).toList())
                 .collectList()

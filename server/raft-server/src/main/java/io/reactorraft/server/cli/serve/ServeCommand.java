@@ -1,6 +1,7 @@
 package io.reactorraft.server.cli.serve;
 
 import io.reactorraft.Ending;
+import io.reactorraft.RaftVersion;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.Logging;
 import io.reactorraft.server.cli.console.Signals;
@@ -10,7 +11,6 @@ import io.reactorraft.server.cli.options.LayeredDefaults;
 import io.reactorraft.server.cli.options.PrintedConfig;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
-import io.reactorraft.server.member.ServerVersion;
 import io.reactorraft.server.text.SettingText;
 import io.reactorraft.spi.RaftSchedulers;
 import java.util.Map;
@@ -65,6 +65,7 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
         }
         ServerConfig config = accepted(() -> ServeSettings.check(options, root.lines::println));
         Logging.use(options.logFormat);
+        LOG.info("raft-server {} starts as {}, on Java {}", RaftVersion.text(), config.id(), Runtime.version());
         Set<String> unknown = LayeredDefaults.unknownVariables(LayeredDefaults.variables(environment), spec);
         if (!unknown.isEmpty()) {
             LOG.warn("These variables set nothing, for there are no such flags: {}", String.join(", ", unknown));
@@ -86,7 +87,7 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
         StopGuard guard = StopGuard.start(asked::tryEmitEmpty, root.err);
         Signals.handle(guard::stop, () -> LOG.info("SIGHUP is ignored: SIGTERM stops this member"));
         MemberFile started = MemberFile.of(config.id(), config.clusterId(), config.initialCluster());
-        Server server = new Server(config, ServerVersion.text());
+        Server server = new Server(config, RaftVersion.number());
         return guard.exitCode(run(server, () -> started.write(config.dataDir()), asked.asMono()));
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftNode;
+import io.reactorraft.RaftVersion;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
@@ -93,7 +94,10 @@ class StarterTest {
 
         assertThat(get("/actuator/health")).startsWith("200 ").contains("\"raft\"", "\"leader\":\"n1\"");
         assertThat(get("/actuator/health/readiness")).doesNotContain("raft");
-        assertThat(get("/actuator/raft")).startsWith("200 ").contains("\"role\":\"LEADER\"");
+        assertThat(get("/actuator/raft"))
+                .startsWith("200 ")
+                .contains("\"role\":\"LEADER\"")
+                .contains("\"version\":\"" + RaftVersion.number() + "\",\"commit\":\"" + RaftVersion.commit() + '"');
         assertThat(post("/actuator/raft/snapshot")).startsWith("200 ").contains("\"index\"");
         assertThat(post("/actuator/raft/leader/n9")).startsWith("422 ").contains("\"reason\"");
         assertThat(post("/actuator/raft/add/n9/host9:port")).startsWith("422 ").contains("host:port");

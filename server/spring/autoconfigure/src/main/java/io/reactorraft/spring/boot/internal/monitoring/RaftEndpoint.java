@@ -9,6 +9,7 @@ import io.reactorraft.Peer;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
+import io.reactorraft.RaftVersion;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.spring.boot.internal.discovery.DiscoveryReport;
 import java.time.Duration;
@@ -60,6 +61,8 @@ public final class RaftEndpoint {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("id", node.id());
         document.put("group", node.groupId());
+        document.put("version", RaftVersion.number());
+        document.put("commit", RaftVersion.commit());
         document.put("role", leadership.role().name());
         document.put("term", leadership.term());
         if (leadership.leaderId() != null) {

@@ -1,0 +1,41 @@
+package io.reactorraft;
+
+import org.slf4j.LoggerFactory;
+
+/** The version of Reactor Raft that is on the class path, and the commit from which it was built. Thread-safe, and never blocks. */
+public final class RaftVersion {
+    private static final int COMMIT_DIGITS = 8;
+
+    private RaftVersion() {}
+
+    /** Returns the Maven version, for instance {@code 0.6.0}. */
+    public static String number() {
+        return BuildFacts.version();
+    }
+
+    /**
+     * Returns the abbreviated commit, for instance {@code ba373dc9}. It ends with {@code -dirty} if tracked files of the clone had
+     * uncommitted changes. It is {@code unknown} if the sources were no archive that Git had made, and Git could not name a commit either.
+     */
+    public static String commit() {
+        return commit(BuildFacts.checkedOut(), BuildFacts.archived());
+    }
+
+    static String commit(String checkedOut, String archived) {
+        // An archive that was put into another repository gets a commit there, which says nothing about our sources.
+        if (archived.matches("[0-9a-f]{40,}")) {
+            return archived.substring(0, COMMIT_DIGITS);
+        }
+        return checkedOut.isEmpty() ? "unknown" : checkedOut;
+    }
+
+    /** Returns the version and the commit as the log shows them, for instance {@code 0.6.0 (commit ba373dc9)}. */
+    public static String text() {
+        return number() + " (commit " + commit() + ")";
+    }
+
+    /** Writes the first line that a node logs. */
+    static void log(String groupId) {
+        LoggerFactory.getLogger(RaftVersion.class).info("Reactor Raft {} runs the group '{}'", text(), groupId);
+    }
+}
