@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import reactor.core.publisher.Mono;
 
 /**
- * The part of {@code record} that HTTP cannot do. It runs on the classes of the release.
+ * The part of {@code record} that HTTP cannot do. It runs on the classes of the release, from 0.5 on.
  *
  * <pre>
  *   PORT write PREFIX   runs jobs and makes numbered writes, and prints what a repeat of each write must be answered
@@ -62,26 +62,34 @@ final class RecordClients {
         RaftClient leaving = client(port, prefix + "-leaving");
         Predicate<JobStatus> hasRun = job -> job.lastRun() != null;
         for (String name : List.of("-succeeded", "-paused", "-requested")) {
-            run(leaving, prefix + name, Mono.empty(), hasRun);
+            run(leaving, Job.of(prefix + name, ONCE), Mono.empty(), hasRun);
         }
-        run(leaving, prefix + "-failed", Mono.error(new IllegalStateException("out of stock")), hasRun);
+        Mono<?> failure = Mono.error(new IllegalStateException("out of stock"));
+        run(leaving, Job.of(prefix + "-failed", ONCE), failure, hasRun);
+        // Retrying a run and forgetting a job are commands of version 3 of the rules.
+        Job retried = Job.of(prefix + "-retried", ONCE).retries(1, Duration.ZERO);
+        run(leaving, retried, failure, job -> job.counts().failed() == 2);
+        run(leaving, Job.of(prefix + "-forgotten", ONCE), Mono.empty(), hasRun);
         leaving.close().block(PATIENCE);
 
         RaftClient staying = client(port, prefix + "-staying");
         staying.coordination().admin().pause(prefix + "-paused").block(PATIENCE);
         staying.coordination().admin().runNow(prefix + "-requested").block(PATIENCE);
-        run(staying, prefix + "-open", Mono.never(), job -> job.openRun() != null);
+        if (!staying.coordination().admin().forget(prefix + "-forgotten").block(PATIENCE)) {
+            throw new IllegalStateException("the group has kept the job " + prefix + "-forgotten");
+        }
+        run(staying, Job.of(prefix + "-open", ONCE), Mono.never(), job -> job.openRun() != null);
     }
 
-    private static void run(RaftClient client, String id, Mono<?> work, Predicate<JobStatus> reached) {
-        client.coordination().schedule(Job.of(id, ONCE), firing -> work).subscribe(null, Throwable::printStackTrace);
+    private static void run(RaftClient client, Job job, Mono<?> work, Predicate<JobStatus> reached) {
+        client.coordination().schedule(job, firing -> work).subscribe(null, Throwable::printStackTrace);
         client.coordination()
                 .admin()
                 .jobs()
                 .delaySubscription(Duration.ofMillis(50))
                 .repeat()
                 .flatMapIterable(CoordinationAdmin.Listing::items)
-                .filter(job -> job.id().equals(id) && reached.test(job))
+                .filter(status -> status.id().equals(job.id()) && reached.test(status))
                 .blockFirst(PATIENCE);
     }
 

@@ -59,6 +59,16 @@ record Released(String name, String commit) {
         return isAtLeast("0.4");
     }
 
+    /** Groups in a database came with version 3 of the coordination's rules. */
+    boolean hasTable() {
+        return isAtLeast("0.5");
+    }
+
+    /** The version of the coordination's rules in the recorded directories. The release has a client. */
+    int recordedRules() {
+        return isAtLeast("0.5") ? 3 : 2;
+    }
+
     private boolean isAtLeast(String other) {
         return all().indexOf(this) >= all().indexOf(named(other));
     }

@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobStatus;
-import io.reactorraft.coordination.Schedule;
 import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
@@ -22,8 +19,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -51,11 +46,7 @@ import reactor.core.publisher.Mono;
 @MethodSource("io.reactorraft.integration.Released#all")
 class ReleasedDataTest {
 
-    private static final ObjectMapper JSON = new ObjectMapper()
-            .registerModule(new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance));
-
-    /** As {@code tests/released/RecordClients.java} has it: the first firing is due at once, and the second never. */
-    private static final Schedule ONCE = Schedule.fixedRate(Duration.ofDays(36_500), Duration.ZERO);
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private static final List<String> ROUTES = List.of(
             "GET /livez",
@@ -164,17 +155,20 @@ class ReleasedDataTest {
             return;
         }
         JsonNode then = MemberProcesses.read(released.file("jobs.json"));
-        assertThat(then.path("items").size()).isEqualTo(10);
+        int jobs = released.recordedRules() == 2 ? 10 : 12; // version 3 adds the jobs with retries
+        assertThat(then.path("items").size()).isEqualTo(jobs);
+        assertThat(members.get("n1", "/v1/status").at("/parts/0/version").asInt())
+                .isEqualTo(released.recordedRules());
         List<StoredJob> replayed = MemberState.caughtUp(members, "n3").jobs();
-        assertThat(replayed).hasSize(10);
+        assertThat(replayed).hasSize(jobs);
         for (String id : List.of("n1", "n2")) {
             assertThat(MemberState.caughtUp(members, id).jobs()).as("on %s", id).isEqualTo(replayed);
         }
         RaftClient client = cluster.client("n1");
         try {
-            String now =
-                    JSON.writeValueAsString(client.coordination().admin().jobs().block(SOON));
-            assertThat(lost(then, JSON.readTree(now), true)).isEmpty();
+            JsonNode now = RecordedJobs.document(
+                    requireNonNull(client.coordination().admin().jobs().block(SOON)));
+            assertThat(lost(then, now, true)).isEmpty();
             assertOnlyTheRequestedRunFollows(client.coordination(), "early-requested");
             assertOnlyTheRequestedRunFollows(client.coordination(), "late-requested");
         } finally {
@@ -187,7 +181,7 @@ class ReleasedDataTest {
         JobStatus before = job(coordination, id);
         List<Firing> firings = new CopyOnWriteArrayList<>();
         Disposable running = coordination
-                .schedule(Job.of(id, ONCE), firing -> Mono.fromRunnable(() -> firings.add(firing)))
+                .schedule(Job.of(id, RecordedJobs.ONCE), firing -> Mono.fromRunnable(() -> firings.add(firing)))
                 .subscribe();
         members.await(
                 "second run of " + id, () -> job(coordination, id).counts().succeeded() >= 2);

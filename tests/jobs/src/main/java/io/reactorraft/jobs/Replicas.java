@@ -21,6 +21,7 @@ final class Replicas implements AutoCloseable {
     private final List<Instance> running = new ArrayList<>();
     private final List<Instance> frozen = new ArrayList<>();
     private String cron = Run.CRON;
+    private Path build = Form.TODAY;
 
     Replicas(Setup setup, Path directory, Java java) {
         this.setup = setup;
@@ -38,6 +39,11 @@ final class Replicas implements AutoCloseable {
         cron = DateTimeFormatter.ofPattern("s m H * * *", Locale.ROOT).format(time.atOffset(ZoneOffset.UTC));
     }
 
+    /** Instances that start from now on have the libraries of this build. */
+    void use(Path otherBuild) {
+        build = otherBuild;
+    }
+
     /** The instances that are neither ended nor stuck, the oldest first. */
     List<Instance> running() {
         return List.copyOf(running);
@@ -45,7 +51,7 @@ final class Replicas implements AutoCloseable {
 
     /** Does not wait for the start. */
     Instance launch(String... arguments) {
-        List<String> command = setup.command(java, database);
+        List<String> command = setup.command(java, build, database);
         command.add("--cron=" + cron);
         command.addAll(List.of(arguments));
         Instance instance = Instance.start(command, directory.resolve("start-%02d.log".formatted(started.size())));
@@ -81,6 +87,11 @@ final class Replicas implements AutoCloseable {
         running.forEach(each -> each.process().toHandle().destroy());
         running.forEach(Instance::stop);
         running.clear();
+    }
+
+    void stop(Instance instance) {
+        running.remove(instance);
+        instance.stop();
     }
 
     void kill(Instance instance) {

@@ -1,6 +1,7 @@
 package io.reactorraft.jobs;
 
 import io.reactorraft.harness.Java;
+import java.nio.file.Path;
 import java.util.List;
 
 /** What guards the job, and in which database. */
@@ -21,8 +22,8 @@ enum Setup {
     }
 
     /** The application has the database's address and our one property. All else is default. */
-    List<String> command(Java java, Database database) {
-        List<String> command = java.with("-cp", form.classPath(Form.TODAY))
+    List<String> command(Java java, Path build, Database database) {
+        List<String> command = java.with("-cp", form.classPath(build))
                 .command(
                         (hasGroup() ? RaftReplica.class : ShedLockReplica.class).getName(),
                         "--spring.application.name=shop");

@@ -1,37 +1,33 @@
 package io.reactorraft.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.reactorraft.harness.Campaigns;
 import io.reactorraft.harness.FullCampaign;
 import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** One application with the libraries of release 0.4 and with today's. */
-@Tag("campaign")
+/** One application with the libraries of a release and with today's. {@link DatabaseRolloutTest} has the rollout of the sample. */
+@FullCampaign
 class RolloutTest {
-    private static final String RELEASE = "747120dc";
-
     @TempDir
     Path directory;
 
-    @Test
-    void membersGoForwardAndBack() {
-        goForwardAndBack(Form.MEMBER);
+    @ParameterizedTest
+    @MethodSource("io.reactorraft.jobs.ReleasedLibraries#withJobs")
+    void membersGoForwardAndBack(ReleasedLibraries release) {
+        goForwardAndBack(Form.MEMBER, release.build());
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.reactorraft.jobs.ReleasedLibraries#withJobs")
+    void clientsGoForwardAndBack(ReleasedLibraries release) {
+        goForwardAndBack(Form.CLIENT, release.build());
     }
 
     @Test
-    @FullCampaign
-    void clientsGoForwardAndBack() {
-        goForwardAndBack(Form.CLIENT);
-    }
-
-    @Test
-    @FullCampaign
     void membersBeginVersion3WithTheFirstJobThatHasRetries() {
         try (Deployment members = new Deployment(directory, Form.MEMBER)) {
             members.startAll(Form.TODAY);
@@ -40,10 +36,9 @@ class RolloutTest {
     }
 
     @Test
-    @FullCampaign
     void releasedServersRunTodaysJobsAndKeepVersion2AfterTheirUpgradeUntilAJobHasRetries() {
         try (Deployment clients = new Deployment(directory, Form.CLIENT)) {
-            clients.startAll(Form.TODAY, released());
+            clients.startAll(Form.TODAY, ReleasedLibraries.withJobs().get(0).build());
             int leader = clients.owner("plain-1");
             clients.stopAmidFirings(leader);
             clients.start(leader, Form.TODAY);
@@ -54,19 +49,17 @@ class RolloutTest {
         }
     }
 
-    private void goForwardAndBack(Form form) {
-        Path released = released();
+    private void goForwardAndBack(Form form, Path released) {
         try (Deployment deployment = new Deployment(directory, form)) {
             deployment.startAll(released);
             for (int place : Deployment.PLACES) {
-                deployment.stopBetweenFirings(place); // the release loses a firing that waits for its thread
+                deployment.stopBetweenFirings(place); // release 0.4 loses a firing that waits for its thread
                 deployment.start(place, Form.TODAY);
             }
             deployment.assertEachFiringRanOnce();
             assertThat(deployment.version()).isEqualTo("2");
 
-            // In a sample only the leader goes back.
-            for (int place : Campaigns.areFull() ? Deployment.PLACES : List.of(deployment.owner("plain-1"))) {
+            for (int place : Deployment.PLACES) {
                 deployment.stopAmidFirings(place);
                 deployment.start(place, released);
             }
@@ -85,15 +78,5 @@ class RolloutTest {
                 "a second attempt",
                 () -> deployment.journal().last(FiveJobs.RETRIED).isPresent());
         deployment.assertEachFiringRanOnce();
-    }
-
-    /** Without the build the test fails if the variable {@code CI} is set, and else it is skipped. */
-    private static Path released() {
-        Path build = Form.TODAY.resolve("tests/released/target").resolve(RELEASE);
-        boolean isBuilt = Instance.lines(build.resolve("done")).anyMatch(modules -> modules.contains("spring"));
-        String advice = "the release is not built: run tests/released/build " + RELEASE;
-        assumeTrue(isBuilt || System.getenv("CI") != null, advice);
-        assertThat(isBuilt).as(advice).isTrue();
-        return build;
     }
 }

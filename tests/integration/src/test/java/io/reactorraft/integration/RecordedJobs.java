@@ -1,0 +1,26 @@
+package io.reactorraft.integration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.reactorraft.coordination.Schedule;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Jobs as the programs in {@code tests/released} run and print them. */
+final class RecordedJobs {
+    /** The first firing is due at once, and the second never. */
+    static final Schedule ONCE = Schedule.fixedRate(Duration.ofDays(36_500), Duration.ZERO);
+
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .registerModule(new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance));
+
+    private RecordedJobs() {}
+
+    /** The status goes through text, so that its numbers get the same types as those of a recorded file. */
+    static JsonNode document(Object status) throws IOException {
+        return JSON.readTree(JSON.writeValueAsString(status));
+    }
+}

@@ -1,0 +1,100 @@
+package io.reactorraft.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.GroupBegan;
+import io.reactorraft.RaftVersion;
+import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.Java;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** An application whose group meets in a real database is rolled from the latest release to this build, and back. Its job fires each second. */
+@Tag("campaign")
+class DatabaseRolloutTest {
+    @TempDir
+    Path directory;
+
+    static Stream<Arguments> deployments() {
+        return Campaigns.areFull()
+                ? Stream.of(Setup.POSTGRES_JDBC, Setup.MARIADB_R2DBC)
+                        .flatMap(setup -> Stream.of(1, 2, 3).map(size -> Arguments.of(setup, size)))
+                : Stream.of(Arguments.of(Setup.POSTGRES_JDBC, 2));
+    }
+
+    @ParameterizedTest(name = "{0} with {1} replicas")
+    @MethodSource("deployments")
+    void aRolloutAndTheWayBackKeepTheStateAndRepeatNoFiring(Setup setup, int size) {
+        Path released = ReleasedLibraries.latest().build();
+        try (Replicas replicas = new Replicas(setup, directory, Java.quick())) {
+            replicas.use(released);
+            replicas.scaleTo(size);
+            replicas.awaitRuns(1);
+
+            roll(replicas, Form.TODAY);
+            roll(replicas, released);
+            int afterRestart = Campaigns.areFull() ? size : 1;
+            restartAll(replicas, Form.TODAY, afterRestart);
+            restartAll(replicas, released, afterRestart);
+
+            assertEachFiringRanOnceOrWasMerged(replicas);
+        }
+    }
+
+    /** As a Deployment does it: a new instance becomes ready, and then an old instance stops. */
+    private static void roll(Replicas replicas, Path build) {
+        String group = replicas.ask(RaftReplica.GROUP);
+        List<Instance> old = replicas.running();
+        replicas.use(build);
+        for (Instance leaving : old) {
+            Instance joining = replicas.launch();
+            joining.awaitYes(Application.READY);
+            assertRuns(build, joining);
+            String ofTheJoining = joining.ask(RaftReplica.WRITE);
+            assertThat(replicas.askAll(RaftReplica.READ)).containsOnly(ofTheJoining);
+
+            String ofTheLeaving = leaving.ask(RaftReplica.WRITE);
+            replicas.stop(leaving);
+            replicas.awaitRuns(2);
+            assertThat(replicas.askAll(RaftReplica.READ)).containsOnly(ofTheLeaving);
+        }
+        assertThat(replicas.askAll(RaftReplica.GROUP)).containsOnly(group);
+    }
+
+    /** Only the table carries the state from one build to the other. */
+    private static void restartAll(Replicas replicas, Path build, int size) {
+        String note = replicas.ask(RaftReplica.WRITE);
+        replicas.stopAll();
+        replicas.use(build);
+        replicas.scaleTo(size);
+        replicas.awaitRuns(2);
+
+        replicas.running().forEach(instance -> assertRuns(build, instance));
+        assertThat(replicas.ask(RaftReplica.ORIGIN)).isEqualTo(GroupBegan.Origin.SAVED.name());
+        assertThat(replicas.askAll(RaftReplica.READ)).containsOnly(note);
+    }
+
+    /** A wrong class path would mix this build with itself. */
+    private static void assertRuns(Path build, Instance instance) {
+        assertThat(Instance.lines(instance.log()).anyMatch(line -> line.contains("Reactor Raft " + RaftVersion.text())))
+                .as("whether %s names today's version", instance.log())
+                .isEqualTo(build.equals(Form.TODAY));
+    }
+
+    /** The firings of a time without an instance are merged into the next run, and the group counts them. */
+    private static void assertEachFiringRanOnceOrWasMerged(Replicas replicas) {
+        List<Run> runs = replicas.runs();
+        Outcome.Counts counts = Outcome.Counts.parse(replicas.ask(RaftReplica.COUNTS));
+
+        assertThat(runs.stream().map(Run::firing).toList()).isSorted().doesNotHaveDuplicates();
+        assertThat(runs.stream().map(Run::token).toList()).isSorted().doesNotHaveDuplicates();
+        assertThat(Outcome.of(runs, 0, 0).lost()).as("firings without a run").isLessThanOrEqualTo(counts.merged());
+        assertThat(counts).isEqualTo(new Outcome.Counts(counts.merged(), 0, 0, 0));
+    }
+}
