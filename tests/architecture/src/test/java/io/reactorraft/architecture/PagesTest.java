@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Alarm;
 import io.reactorraft.MembershipRefusal;
 import io.reactorraft.RaftException;
+import io.reactorraft.RaftVersion;
 import io.reactorraft.spi.StartRefusedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,11 +138,24 @@ class PagesTest {
         assertThat(checked).isGreaterThan(8);
     }
 
+    /** A reader who copies an older version gets an old jar from the local repository, without any warning. */
+    @Test
+    void thePagesNameTheVersionThatIsBuilt() {
+        Pattern version =
+                Pattern.compile("(?:<version>|io\\.reactorraft:[\\w-]+:|, version )(0\\.\\d+\\.\\d+(?:-SNAPSHOT)?)");
+        assertThat(Pages.files(Pages.ROOT, ".md").stream()
+                        .flatMap(page -> version.matcher(Pages.read(page)).results())
+                        .map(found -> found.group(1)))
+                .hasSizeGreaterThan(3)
+                .containsOnly(RaftVersion.number());
+    }
+
     /** The main page repeats some figures, and must not have others. */
     @Test
     void theFiguresOfTheMainPageAreThoseOfThePageOnPerformance() {
         String main = Pages.read(Pages.ROOT.resolve("README.md"));
-        String figures = main.substring(main.indexOf("\n## How fast\n"), main.indexOf("\n## Pages\n"));
+        int section = main.indexOf("\n## How fast\n");
+        String figures = main.substring(section, main.indexOf("\n## ", section + 1));
         String performance = Pages.read(Pages.ROOT.resolve("server/docs/internals/performance.md"));
         List<String> numbers = Pattern.compile("\\d+[.,]\\d+|\\d{3}")
                 .matcher(figures)
