@@ -22,6 +22,7 @@ import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.EarlyStart;
+import io.reactorraft.spring.boot.internal.node.FirstDecisions;
 import io.reactorraft.spring.boot.internal.node.InjectedNode;
 import io.reactorraft.spring.boot.internal.node.NodeAssembly;
 import io.reactorraft.spring.boot.internal.node.NodeEnding;
@@ -155,13 +156,24 @@ public class RaftAutoConfiguration {
     }
 
     @Bean
-    NodeReadiness raftNodeReadiness(NodeRunner runner, ConfigurableListableBeanFactory beans) {
-        return new NodeReadiness(runner, beans);
+    FirstDecisions raftFirstDecisions(RaftNode<?, ?> node, Leaving leaving) {
+        return new FirstDecisions(node, leaving);
+    }
+
+    @Bean
+    NodeReadiness raftNodeReadiness(
+            NodeRunner runner, FirstDecisions decisions, ConfigurableListableBeanFactory beans) {
+        return new NodeReadiness(runner, decisions, beans);
     }
 
     @Bean
     NodeLifecycle raftNodeLifecycle(
-            RaftNode<?, ?> node, NodeRunner runner, Shutdown shutdown, Leaving leaving, ApplicationContext context) {
-        return new NodeLifecycle(node, runner, shutdown, leaving, !NodeReadiness.waitsIn(context));
+            RaftNode<?, ?> node,
+            NodeRunner runner,
+            Shutdown shutdown,
+            Leaving leaving,
+            FirstDecisions decisions,
+            ApplicationContext context) {
+        return new NodeLifecycle(node, runner, shutdown, leaving, decisions, !NodeReadiness.waitsIn(context));
     }
 }

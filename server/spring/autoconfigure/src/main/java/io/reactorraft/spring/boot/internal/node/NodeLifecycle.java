@@ -3,7 +3,6 @@ package io.reactorraft.spring.boot.internal.node;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
-import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
@@ -20,22 +19,27 @@ import reactor.core.publisher.Sinks;
 public final class NodeLifecycle implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
 
-    /** Leaderships with a name are decided in a moment, unless a member lacks the part that they need. */
-    private static final Duration FIRST_DECISIONS = Duration.ofSeconds(5);
-
     private final RaftNode<?, ?> node;
     private final NodeRunner runner;
     private final Shutdown shutdown;
     private final Leaving leaving;
+    private final FirstDecisions decisions;
     private final boolean waits;
     private volatile boolean running;
 
     /** {@code waits}: whether the start of the context waits until the node has started. */
-    public NodeLifecycle(RaftNode<?, ?> node, NodeRunner runner, Shutdown shutdown, Leaving leaving, boolean waits) {
+    public NodeLifecycle(
+            RaftNode<?, ?> node,
+            NodeRunner runner,
+            Shutdown shutdown,
+            Leaving leaving,
+            FirstDecisions decisions,
+            boolean waits) {
         this.node = node;
         this.runner = runner;
         this.shutdown = shutdown;
         this.leaving = leaving;
+        this.decisions = decisions;
         this.waits = waits;
     }
 
@@ -48,13 +52,7 @@ public final class NodeLifecycle implements SmartLifecycle {
             runner.firstGroup().applicationIsReady();
         }
         leaving.guards().stand();
-        if (node.status().leadership().leading()) { // at once, as in tests: then no job should miss its first run
-            leaving.guards()
-                    .decided()
-                    .timeout(FIRST_DECISIONS, Mono.empty())
-                    .onErrorComplete()
-                    .block();
-        }
+        decisions.await();
         running = true;
     }
 

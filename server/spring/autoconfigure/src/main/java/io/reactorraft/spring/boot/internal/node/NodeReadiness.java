@@ -31,10 +31,12 @@ public final class NodeReadiness
     private static final String ARGUMENTS = "springApplicationArguments";
 
     private final NodeRunner runner;
+    private final FirstDecisions decisions;
     private final ConfigurableListableBeanFactory beans;
 
-    public NodeReadiness(NodeRunner runner, ConfigurableListableBeanFactory beans) {
+    public NodeReadiness(NodeRunner runner, FirstDecisions decisions, ConfigurableListableBeanFactory beans) {
         this.runner = runner;
+        this.decisions = decisions;
         this.beans = beans;
     }
 
@@ -55,6 +57,7 @@ public final class NodeReadiness
                     name);
             runner.firstGroup().forRunners().block();
         });
+        decisions.await();
     }
 
     /** Comes after the runners, and after the listeners of {@code ApplicationReadyEvent}. */
