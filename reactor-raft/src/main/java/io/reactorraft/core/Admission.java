@@ -18,12 +18,10 @@ final class Admission {
 
     private final NodeState node;
     private final RaftLog log;
-    private final ProgressTracker tracker;
 
-    Admission(NodeState node, RaftLog log, ProgressTracker tracker) {
+    Admission(NodeState node, RaftLog log) {
         this.node = node;
         this.log = log;
-        this.tracker = tracker;
     }
 
     boolean admits(Message message) {
@@ -49,8 +47,6 @@ final class Admission {
     private boolean isFromTheRightSide(Message message) {
         String from = message.getFrom();
         return switch (message.getType()) {
-            case MSG_STORAGE_APPEND_RESPONSE -> from.equals(RawNode.APPEND_THREAD);
-            case MSG_STORAGE_APPLY_RESPONSE -> from.equals(RawNode.APPLY_THREAD);
             // Answers of members alone, so that nothing is kept of others. The node's own disk answers, too: what it
             // voted and appended itself, even if the node was removed meanwhile.
             case MSG_VOTE_RESPONSE, MSG_PRE_VOTE_RESPONSE -> isMember(from) || node.isSelf(from);
@@ -63,18 +59,17 @@ final class Admission {
     }
 
     private boolean isMember(String id) {
-        return tracker.progress(id) != null;
+        return node.configuration().has(id);
     }
 
     private boolean isPeer(String id) {
-        return !id.isEmpty() && !node.isSelf(id) && !RawNode.isStorageThread(id);
+        return !id.isEmpty() && !node.isSelf(id);
     }
 
     private boolean isWellFormed(Message message) {
         return switch (message.getType()) {
             case MSG_PROPOSE -> message.getTerm() == 0 && message.getEntriesCount() > 0 && areTypesKnown(message);
             case MSG_READ_INDEX -> message.getTerm() == 0 && message.getEntriesCount() == 1;
-            case MSG_STORAGE_APPLY_RESPONSE -> message.getTerm() == 0;
             case MSG_READ_INDEX_RESPONSE -> message.getTerm() > 0 && message.getEntriesCount() == 1;
             case MSG_APPEND -> message.getTerm() > 0 && areEntriesInLine(message) && areChangesReadable(message);
             // A leader says no more than what is known to match. If we have lost that, following is not safe.
@@ -82,7 +77,6 @@ final class Admission {
             case MSG_HEARTBEAT ->
                 message.getTerm() > 0 && (message.getTerm() < node.term() || message.getCommit() <= log.lastIndex());
             case MSG_SNAPSHOT -> isSnapshotSane(message);
-            case MSG_STORAGE_APPEND_RESPONSE -> message.getTerm() <= node.term();
             default -> message.getTerm() > 0;
         };
     }
@@ -101,7 +95,7 @@ final class Admission {
     private static boolean areChangesReadable(Message message) {
         List<Entry> entries = message.getEntriesList();
         for (int i = 0; i < entries.size(); i++) {
-            if (ConfChanges.isConfChange(entries.get(i)) && !ConfChanges.isReadable(entries.get(i))) {
+            if (SeatChange.isIn(entries.get(i)) && SeatChange.read(entries.get(i)) == null) {
                 return false;
             }
         }

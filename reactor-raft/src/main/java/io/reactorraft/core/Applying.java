@@ -15,7 +15,9 @@ final class Applying {
     private final long maxBytes;
     private final ArrayDeque<Batch> outstanding = new ArrayDeque<>();
     private long outstandingBytes;
-    private boolean paused;
+
+    /** Whether the last batch was cut short. The budget that is left is then too small to be worth a batch. */
+    private boolean awaitsReport;
 
     /** The end of the last range handed out: until it is applied nothing follows, whatever else is reported. */
     private long endOfRange;
@@ -40,7 +42,7 @@ final class Applying {
     }
 
     boolean isPaused() {
-        return paused;
+        return awaitsReport || budget() <= 0 || applied < endOfRange;
     }
 
     /** How many bytes more may be handed out; positive unless paused. */
@@ -57,7 +59,7 @@ final class Applying {
         handedOut = last;
         outstanding.add(new Batch(last, bytes));
         outstandingBytes += bytes;
-        paused = cutShort || outstandingBytes >= maxBytes;
+        awaitsReport = cutShort;
     }
 
     /** A range leaves whose size nobody here knows: it uses up the whole budget. */
@@ -88,6 +90,6 @@ final class Applying {
     void appliedTo(long index) {
         applied = Math.max(applied, index);
         handedOut = Math.max(handedOut, applied);
-        paused = outstandingBytes >= maxBytes || applied < endOfRange;
+        awaitsReport = false;
     }
 }

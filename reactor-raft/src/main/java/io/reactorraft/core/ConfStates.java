@@ -25,18 +25,22 @@ public final class ConfStates {
      * @throws IllegalArgumentException where {@code before} contradicts itself
      */
     public static @Nullable ConfState after(ConfState before, ConfChangeV2 change) {
-        ProgressTracker scratch = new ProgressTracker(1, 1);
-        try {
-            scratch.switchTo(ConfChanger.restore(scratch, 0, before));
-        } catch (InvalidChangeException contradictory) {
-            throw new IllegalArgumentException("the configuration is not valid: " + contradictory.getMessage());
+        Configuration configuration = read(before);
+        SeatChange step = SeatChange.of(change);
+        return configuration.objectionTo(step) == null
+                ? configuration.after(step).toConfState()
+                : null;
+    }
+
+    static Configuration read(ConfState stored) {
+        Configuration configuration = Configuration.of(stored);
+        if (configuration == null) {
+            throw new IllegalArgumentException(
+                    "the configuration is not valid: it has no voter, or its lists contradict one another: voters "
+                            + stored.getVotersList() + ", outgoing voters " + stored.getVotersOutgoingList()
+                            + ", learners "
+                            + stored.getLearnersList() + ", future learners " + stored.getLearnersNextList());
         }
-        try {
-            return ConfChanges.apply(change, new ConfChanger(scratch, 0))
-                    .configuration()
-                    .toConfState();
-        } catch (InvalidChangeException impossible) {
-            return null;
-        }
+        return configuration;
     }
 }

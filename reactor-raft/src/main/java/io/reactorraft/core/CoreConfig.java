@@ -27,7 +27,6 @@ public final class CoreConfig implements Cloneable {
     long maxInflightBytes = 16 << 20;
     boolean preVote = true;
     boolean checkQuorum = true;
-    boolean asyncStorageWrites;
     boolean proposalForwarding = true;
     boolean leases;
     boolean mayHavePromised;
@@ -51,7 +50,6 @@ public final class CoreConfig implements Cloneable {
 
     private void validate() {
         require(!id.isEmpty(), "id must not be empty");
-        require(!RawNode.isStorageThread(id), "id must not be that of a storage thread: " + id);
         require(tickNanos > 0, "tickNanos must be positive");
         require(heartbeatTicks > 0, "heartbeatTicks must be positive");
         require(electionTicks > heartbeatTicks, "electionTicks must be more than heartbeatTicks");
@@ -161,12 +159,6 @@ public final class CoreConfig implements Cloneable {
          */
         public Builder checkQuorum(boolean checkQuorum) {
             draft.checkQuorum = checkQuorum;
-            return this;
-        }
-
-        /** Storage work leaves as messages, see {@link Ready}. Off. */
-        public Builder asyncStorageWrites(boolean asyncStorageWrites) {
-            draft.asyncStorageWrites = asyncStorageWrites;
             return this;
         }
 

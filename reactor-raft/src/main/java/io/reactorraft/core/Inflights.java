@@ -43,12 +43,6 @@ final class Inflights {
         }
     }
 
-    /** Forgets all of them: they were lost, or no longer matter. */
-    void reset() {
-        appends.clear();
-        bytes = 0;
-    }
-
     boolean isFull() {
         return appends.size() == maxMessages || (maxBytes != 0 && bytes >= maxBytes);
     }

@@ -12,21 +12,15 @@ final class LeaderLease {
     private final Promises promises;
     private final NodeState node;
     private final RaftLog log;
-    private final ProgressTracker tracker;
+    private final Followers followers;
     private long begun;
     private boolean ended;
 
-    LeaderLease(Promises promises, NodeState node, RaftLog log, ProgressTracker tracker) {
+    LeaderLease(Promises promises, NodeState node, RaftLog log, Followers followers) {
         this.promises = promises;
         this.node = node;
         this.log = log;
-        this.tracker = tracker;
-    }
-
-    /** A new role or term. */
-    void reset() {
-        begun = 0;
-        ended = false;
+        this.followers = followers;
     }
 
     /** Heartbeats are about to leave; the number they carry. */
@@ -37,8 +31,8 @@ final class LeaderLease {
     /** A member has answered a heartbeat of this round. */
     void heartbeatAnswered(Progress progress, long round) {
         // A round that was not begun yet is nobody's to answer.
-        if (round > progress.confirmedRound() && round <= begun) {
-            progress.confirmedRound(round);
+        if (round > progress.confirmedRound && round <= begun) {
+            progress.confirmedRound = round;
         }
     }
 
@@ -48,23 +42,16 @@ final class LeaderLease {
     }
 
     LeaseRounds rounds() {
-        if (!promises.keepsLeases() || ended || !node.isLeader()) {
+        if (!promises.keepsLeases() || ended) {
             return LeaseRounds.NONE;
         }
-        // "A leader must have the latest information on which entries are committed" (§8): none before its first
-        // commit. What was begun is told all the same, for its time to be noted.
+        // Before its first commit, a leader's commit index may lag (§8), so it has no lease.
+        // The rounds that it has begun are reported all the same, so that their time is noted.
         if (!log.matches(log.commit(), node.term())) {
             return new LeaseRounds(begun, 0, false);
         }
-        long confirmed = Math.min(tracker.configuration().voters().committedIndex(this::confirmedBy), begun);
-        return new LeaseRounds(begun, confirmed, tracker.configuration().isSoleVoter(node.id()));
-    }
-
-    private long confirmedBy(String voter) {
-        if (node.isSelf(voter)) {
-            return begun;
-        }
-        Progress progress = tracker.progress(voter);
-        return progress == null ? 0 : progress.confirmedRound();
+        Configuration configuration = node.configuration();
+        long confirmed = followers.confirmedBy(configuration.quorum(), member -> member.confirmedRound, begun);
+        return new LeaseRounds(begun, confirmed, configuration.isSoleVoter(node.id()));
     }
 }

@@ -2,25 +2,25 @@ package io.reactorraft.core;
 
 import io.reactorraft.proto.HardState;
 
-/** Who this node is, in which term, and whom it follows (figure 2, "State"). Changed by {@link RaftCore} alone. */
+/** What a node knows of itself and its group in every role: the term, its vote in that term, and the configuration (figure 2). */
 final class NodeState {
 
-    /** Nobody: no vote, no leader. */
+    /** The id that stands for no vote, no leader or no successor. */
     static final String NOBODY = "";
 
     private final String id;
     private long term;
     private String vote;
-    private String leaderId = NOBODY;
-    private String firstLeader = NOBODY; // that was heard in this term
-    private boolean doubtsLeaders;
-    private boolean leaderHeard;
-    private RaftRole role = RaftRole.FOLLOWER;
+    private Configuration configuration;
+    private String firstLeaderOfTerm = NOBODY;
+    private boolean isKeptApart;
+    private boolean isItself = true;
 
-    NodeState(String id, HardState hardState) {
+    NodeState(String id, HardState hardState, Configuration configuration) {
         this.id = id;
         this.term = hardState.getTerm();
         this.vote = hardState.getVote();
+        this.configuration = configuration;
     }
 
     String id() {
@@ -35,83 +35,60 @@ final class NodeState {
         return term;
     }
 
-    /** "currentTerm ... increases monotonically"; a new one begins without a vote (figure 2). */
-    void term(long newTerm) {
-        if (newTerm < term) {
-            throw new BrokenInvariantException("term would go back from " + term + " to " + newTerm);
+    /** Terms only grow, and a node has not voted yet in a term that it enters (§5.1). */
+    void enterTerm(long later) {
+        if (later <= term) {
+            throw new BrokenInvariantException("term " + later + " does not come after term " + term);
         }
-        if (newTerm != term) {
-            term = newTerm;
-            vote = NOBODY;
-            firstLeader = NOBODY;
-        }
+        term = later;
+        vote = NOBODY;
+        firstLeaderOfTerm = NOBODY;
     }
 
     String vote() {
         return vote;
     }
 
-    void vote(String candidate) {
+    void voteFor(String candidate) {
         vote = candidate;
     }
 
-    String leaderId() {
-        return leaderId;
+    Configuration configuration() {
+        return configuration;
     }
 
-    void leaderId(String leader) {
-        leaderHeard = !leader.isEmpty();
-        leaderId = doubtsLeaders && !isSelf(leader) ? NOBODY : leader;
+    void adopt(Configuration next) {
+        configuration = next;
     }
 
     /**
-     * Whether it is the first one that was heard to lead this term. "At most one leader can be elected in a given term" (figure 3), unless
-     * a disk was put back and forgot a vote. Then the second one must not replace what the first one has counted.
+     * Whether no other member was heard to lead this term before. A term has one leader (§5.2), unless a disk was put back and has forgotten
+     * a vote. In that case the second leader must not replace entries that the first leader has counted.
      */
-    boolean isFirstLeader(String leader) {
-        firstLeader = firstLeader.isEmpty() ? leader : firstLeader;
-        return firstLeader.equals(leader);
-    }
-
-    /** A leader has another history. From now on this node has none but one that is known to share its own. */
-    void doubtLeaders() {
-        doubtsLeaders = true;
-        leaderId = NOBODY;
-    }
-
-    /** The leader has all that this node has committed. */
-    void trustLeader(String leader) {
-        doubtsLeaders = false;
-        leaderId(leader);
-    }
-
-    /** Whether somebody leads this term whom this node does not follow. */
-    boolean refusesLeader() {
-        return leaderHeard && !hasLeader();
+    boolean acceptsAsLeader(String leader) {
+        firstLeaderOfTerm = firstLeaderOfTerm.isEmpty() ? leader : firstLeaderOfTerm;
+        return firstLeaderOfTerm.equals(leader);
     }
 
     /**
-     * Whether this node has committed what its group lacks. It is known until a leader turns out to share the history, or this node
-     * is elected.
+     * Whether this node has committed entries that its group lacks. It follows nobody until a leader turns out to share its history, or until
+     * it is elected.
      */
     boolean isKeptApart() {
-        return doubtsLeaders;
+        return isKeptApart;
     }
 
-    boolean hasLeader() {
-        return !leaderId.isEmpty();
+    void keepApart(boolean apart) {
+        isKeptApart = apart;
     }
 
-    RaftRole role() {
-        return role;
+    /** See {@link RawNode#setItself}. */
+    void setItself(boolean itself) {
+        isItself = itself;
     }
 
-    void role(RaftRole newRole) {
-        role = newRole;
-        doubtsLeaders &= !isLeader(); // a node that was elected has the history of those who voted
-    }
-
-    boolean isLeader() {
-        return role == RaftRole.LEADER;
+    /** Whether this node is a voter, and not only a new disk with the id of a former voter. */
+    boolean mayLead() {
+        return isItself && configuration.votes(id);
     }
 }

@@ -52,7 +52,7 @@ final class OtherHistories {
 
     /** The leader has another entry where this node has committed one, and is not followed. */
     StepOutcome refuse(String leader, long index) {
-        node.doubtLeaders();
+        node.keepApart(true);
         found(leader, index, Side.PEER);
         return StepOutcome.TAKEN;
     }

@@ -5,85 +5,71 @@ import io.reactorraft.proto.MessageType;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Messages on their way out: those that may leave at once, and those that promise what is not durable yet. */
+/** What a node has to say until the next {@link Ready}. It stays valid when the node changes its role. */
 final class Outbox {
-
     private final String groupId;
     private final NodeState node;
-    private List<Message> immediate = new ArrayList<>();
-    private List<Message> afterAppend = new ArrayList<>();
+    private final List<Message> free = new ArrayList<>();
+    private final List<Message> held = new ArrayList<>();
+    private final List<ReadState> readStates = new ArrayList<>();
 
     Outbox(String groupId, NodeState node) {
         this.groupId = groupId;
         this.node = node;
     }
 
-    String groupId() {
-        return groupId;
+    /** A message from this node, in its current term. */
+    Message.Builder draft(MessageType type, String to) {
+        return Message.newBuilder()
+                .setType(type)
+                .setGroupId(groupId)
+                .setFrom(node.id())
+                .setTo(to)
+                .setTerm(node.term());
     }
 
-    /** Votes and their answers: the term is the one the campaign is about, which the caller has set. */
-    void sendWithTerm(Message.Builder message) {
-        if (message.getTerm() == 0) {
-            throw new BrokenInvariantException("a vote or its answer leaves without a term: " + message.getType());
-        }
-        add(message);
-    }
-
-    /** A request for a vote: it leaves with the disk's answer, once the term and the log it speaks of are durable. */
-    void sendOnceDurable(Message.Builder request) {
-        afterAppend.add(request.setFrom(node.id()).setGroupId(groupId).build());
-    }
-
-    /** Everything else: from this node, in its current term. */
+    /** For a message that stays true if this node crashes now. */
     void send(Message.Builder message) {
-        add(message.setTerm(node.term()));
+        free.add(message.build());
     }
 
-    /** Hands a proposal or a read on to the leader: about no term, so that a newer leader may take it, too. */
-    void forward(Message message) {
-        add(message.toBuilder().setTo(node.leaderId()).clearTerm());
+    /** For a message that vouches for this node's term, vote or log. It leaves once all of them are on the disk (figure 2). */
+    void sendOnceDurable(Message.Builder message) {
+        held.add(message.build());
     }
 
-    private void add(Message.Builder message) {
-        if (message.getFrom().isEmpty()) {
-            message.setFrom(node.id());
-        }
-        message.setGroupId(groupId);
-        // "Persistent state on all servers (updated on stable storage before responding to RPCs)" (figure 2): an
-        // acknowledgement and a vote leave with the disk's answer, to peers and to this node itself.
-        if (promisesDurability(message.getType())) {
-            afterAppend.add(message.build());
-            return;
-        }
-        if (node.isSelf(message.getTo())) {
-            throw new BrokenInvariantException("a node sends " + message.getType() + " to itself");
-        }
-        immediate.add(message.build());
+    void confirmRead(ReadState read) {
+        readStates.add(read);
     }
 
-    private static boolean promisesDurability(MessageType type) {
-        return type == MessageType.MSG_APPEND_RESPONSE
-                || type == MessageType.MSG_VOTE_RESPONSE
-                || type == MessageType.MSG_PRE_VOTE_RESPONSE;
+    int readStateCount() {
+        return readStates.size();
     }
 
-    boolean isEmpty() {
-        return immediate.isEmpty() && afterAppend.isEmpty();
+    boolean hasHeldMessages() {
+        return !held.isEmpty();
     }
 
-    List<Message> takeImmediate() {
-        List<Message> taken = immediate;
-        immediate = new ArrayList<>();
-        return taken;
+    boolean hasFreeOutput() {
+        return !free.isEmpty() || !readStates.isEmpty();
     }
 
-    List<Message> takeAfterAppend() {
-        if (afterAppend.isEmpty()) {
-            return List.of();
-        }
-        List<Message> taken = afterAppend;
-        afterAppend = new ArrayList<>();
+    List<Message> takeFreeMessages() {
+        return drain(free);
+    }
+
+    List<Message> takeHeldMessages() {
+        return drain(held);
+    }
+
+    List<ReadState> takeReadStates() {
+        return drain(readStates);
+    }
+
+    /** Empties the list, and returns what it held. */
+    static <T> List<T> drain(List<T> list) {
+        List<T> taken = list.isEmpty() ? List.of() : new ArrayList<>(list);
+        list.clear();
         return taken;
     }
 }

@@ -1,234 +1,157 @@
 package io.reactorraft.core;
 
 import io.reactorraft.core.Status.PeerProgress;
-import io.reactorraft.core.Status.ProgressState;
+import io.reactorraft.proto.Entry;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower as its leader sees it: how far their logs are known to match, and what to send next (§5.3, nextIndex and
- * matchIndex of figure 2).
+ * What a leader knows of one member: how far their logs are confirmed to match, and the {@link Flow} of entries to it (§5.3).
  *
- * <p>Invariants: {@code 0 <= match < next}; {@code match} never goes back within a term; in {@code SNAPSHOT}, {@code
- * next == pendingSnapshot + 1}.
+ * <p>Invariants: {@code 0 <= match < next}, and {@code match} never goes back.
  */
 final class Progress {
+    final String id;
 
+    /** Whether the member has answered since the last roll call. */
+    boolean isHeard;
+
+    /** Whether the current event calls for an append to the member, be it an empty one. */
+    boolean isDue;
+
+    /** The latest round of heartbeats for which the member has made a promise, see {@link LeaderLease}. */
+    long confirmedRound;
+
+    /** The latest read that the member has confirmed, see {@link LeaderReads}. */
+    long confirmedRead;
+
+    /** The entries that are being read from the disk for this member. It is sent no append meanwhile. */
+    @Nullable
+    LogRead awaitedRead;
+
+    private final CoreConfig config;
     private long match;
-    private long next;
+    private Flow flow;
 
-    /** The highest commit index sent to it that was not lost for sure. */
-    private long sentCommit;
+    /** The commit index that was sent last, as far as the member may have been able to use it. */
+    private long toldCommit;
 
-    private ProgressState state = ProgressState.PROBE;
-
-    /** The index of the snapshot on its way; 0 unless in {@code SNAPSHOT}. */
-    private long pendingSnapshot;
-
-    private boolean recentActive;
-
-    /** The latest round of heartbeats of this term that it has answered; 0: none. */
-    private long confirmedRound;
-
-    /** No append is sent until a response or a heartbeat's response shows that the follower is there. */
-    private boolean flowPaused;
-
-    /** The read of the log that this follower waits for; null: none. */
-    private @Nullable LogRead awaitedRead;
-
-    private final Inflights inflights;
-    private final boolean learner;
-
-    Progress(long match, long next, Inflights inflights, boolean learner) {
-        this.match = match;
-        this.next = next;
-        this.inflights = inflights;
-        this.learner = learner;
-    }
-
-    /** The same follower with another right to vote. The two share their window, so use only one of them. */
-    Progress as(boolean newLearner) {
-        Progress copy = new Progress(match, next, inflights, newLearner);
-        copy.sentCommit = sentCommit;
-        copy.state = state;
-        copy.pendingSnapshot = pendingSnapshot;
-        copy.recentActive = recentActive;
-        copy.confirmedRound = confirmedRound;
-        copy.flowPaused = flowPaused;
-        copy.awaitedRead = awaitedRead;
-        return copy;
+    Progress(String id, long firstGuess, CoreConfig config) {
+        this.id = id;
+        this.config = config;
+        this.flow = new Flow.Searching(firstGuess, false);
     }
 
     long match() {
         return match;
     }
 
+    /** The index of the next entry to send. */
     long next() {
-        return next;
+        return Math.max(flow.next(), match + 1);
     }
 
-    ProgressState state() {
-        return state;
+    /** Whether an append may be sent now. */
+    boolean isOpen() {
+        return !flow.isPaused() && awaitedRead == null;
     }
 
-    boolean isLearner() {
-        return learner;
+    /** Whether that append may have entries. */
+    boolean hasRoom() {
+        return flow.hasRoom();
     }
 
-    boolean recentActive() {
-        return recentActive;
+    /** Whether an append would tell the leader or the member anything about their logs. */
+    boolean isUnsettled(long lastIndex) {
+        return match < lastIndex || flow instanceof Flow.Searching;
     }
 
-    void recentActive(boolean active) {
-        recentActive = active;
-    }
-
-    long confirmedRound() {
-        return confirmedRound;
-    }
-
-    void confirmedRound(long round) {
-        confirmedRound = round;
-    }
-
-    boolean inflightsFull() {
-        return inflights.isFull();
-    }
-
-    @Nullable
-    LogRead awaitedRead() {
-        return awaitedRead;
-    }
-
-    void awaitedRead(@Nullable LogRead read) {
-        awaitedRead = read;
-    }
-
-    /** From here on one message at a time, until it is known where the logs meet. */
-    void becomeProbe() {
-        // After a snapshot the follower is known to have what the snapshot holds, if only the sender reported success.
-        long behindSnapshot = state == ProgressState.SNAPSHOT ? pendingSnapshot + 1 : 0;
-        enter(ProgressState.PROBE);
-        next = Math.max(match + 1, behindSnapshot);
-        sentCommit = Math.min(sentCommit, next - 1);
-    }
-
-    /** From here on optimistically, a window of messages at a time. */
-    void becomeReplicate() {
-        enter(ProgressState.REPLICATE);
-        next = match + 1;
-    }
-
-    /** From here on nothing, until the snapshot of {@code index} is reported or acknowledged. */
-    void becomeSnapshot(long index) {
-        enter(ProgressState.SNAPSHOT);
-        pendingSnapshot = index;
-        next = index + 1;
-        sentCommit = index;
-    }
-
-    /** The snapshot was lost: the next attempt starts where the follower was before it. */
-    void abandonSnapshot() {
-        pendingSnapshot = 0;
-    }
-
-    private void enter(ProgressState newState) {
-        flowPaused = false;
-        pendingSnapshot = 0;
-        state = newState;
-        inflights.reset();
-    }
-
-    /** An append with this many entries, of this many bytes, left. */
-    void sentEntries(int entries, long bytes) {
-        switch (state) {
-            case REPLICATE -> {
-                if (entries > 0) {
-                    next += entries;
-                    inflights.add(next - 1, bytes);
-                }
-                // What fills the window, or is sent into a full one, is a probe: wait for a sign of life after it.
-                flowPaused = inflights.isFull();
-            }
-            case PROBE -> flowPaused = flowPaused || entries > 0;
-            case SNAPSHOT -> throw new BrokenInvariantException("append to a follower that waits for a snapshot");
-        }
-    }
-
-    void sentCommit(long commit) {
-        sentCommit = commit;
-    }
-
-    /** Whether telling this commit index can move the follower's, given what it was told already. */
-    boolean canBumpCommit(long commit) {
-        return commit > sentCommit && sentCommit < next - 1;
-    }
-
-    /** Whether it has all of a log that ends there, and was told that all of it is committed. */
     boolean isUpToDate(long lastIndex) {
-        return state == ProgressState.REPLICATE && match == lastIndex && !canBumpCommit(lastIndex);
+        return match == lastIndex && toldCommit >= lastIndex && flow instanceof Flow.Streaming;
     }
 
-    /** The follower has acknowledged {@code index}; false where that is old news. */
-    boolean maybeUpdate(long index) {
-        if (index <= match) {
+    /** Whether the member would commit more if it was told this commit index. It cannot commit entries that it was not sent. */
+    boolean canUse(long commit) {
+        return Math.min(commit, next() - 1) > toldCommit;
+    }
+
+    void sentAppend(List<Entry> entries, long commit) {
+        flow = flow.sent(entries.size(), EntrySize.ofData(entries));
+        toldCommit = commit;
+    }
+
+    /** The commit index for a heartbeat. A heartbeat does not compare the logs, so it commits only what the member has confirmed. */
+    long tellByHeartbeat(long commit) {
+        toldCommit = Math.min(commit, match);
+        return toldCommit;
+    }
+
+    void sentSnapshot(long index) {
+        flow = new Flow.Installing(index);
+        toldCommit = index;
+    }
+
+    /**
+     * The member has the leader's log up to this index. Returns whether that is news.
+     *
+     * @param firstIndex the first entry that the leader's log still has
+     */
+    boolean accept(long index, long firstIndex) {
+        if (index < match || (index == match && !(flow instanceof Flow.Searching))) {
             return false;
         }
         match = index;
-        next = Math.max(next, index + 1);
-        flowPaused = false;
+        Flow.Streaming stream = flow.streamFrom(index + 1, firstIndex, config);
+        if (stream != null) {
+            flow = stream;
+        }
         return true;
     }
 
     /**
-     * The follower has rejected the append after {@code rejected}, and the logs can match at {@code hint} at most;
-     * false where the rejection answers an older message.
+     * The member has refused the append that followed the entry at {@code previous}. Returns whether that is news.
+     *
+     * @param hint the highest index at which the logs can match
      */
-    boolean maybeDecreaseTo(long rejected, long hint) {
-        if (state == ProgressState.REPLICATE) {
-            if (rejected <= match) {
-                return false;
-            }
-            next = match + 1;
-            sentCommit = Math.min(sentCommit, next - 1);
-            return true;
+    boolean refuse(long previous, long hint) {
+        if (flow instanceof Flow.Installing installing && previous == installing.index()) {
+            // The follower has dropped the commit index with that append, and is told it again after the snapshot.
+            toldCommit = match;
         }
-        // A probe is sent after next - 1 alone, so any other rejection belongs to an earlier one.
-        if (next - 1 != rejected) {
+        return search(flow.refused(previous, hint, match));
+    }
+
+    void heartbeatAnswered() {
+        flow = flow.resumed();
+    }
+
+    /** Messages to the member may be lost, so what was sent ahead proves nothing. */
+    void connectionLost() {
+        if (flow instanceof Flow.Streaming) {
+            search(new Flow.Searching(match + 1, false));
+        }
+    }
+
+    void snapshotEnded(boolean hasArrived) {
+        if (flow instanceof Flow.Installing installing) {
+            search(installing.ended(hasArrived, match));
+        }
+    }
+
+    private boolean search(Flow.@Nullable Searching searching) {
+        if (searching == null) {
             return false;
         }
-        next = Math.max(Math.min(rejected, hint + 1), match + 1);
-        sentCommit = Math.min(sentCommit, next - 1);
-        flowPaused = false;
+        flow = searching;
+        toldCommit = Math.min(toldCommit, searching.next() - 1);
         return true;
     }
 
-    void freeInflightsUpTo(long index) {
-        inflights.freeUpTo(index);
-    }
-
-    void resumeFlow() {
-        flowPaused = false;
-    }
-
-    void pauseFlow() {
-        flowPaused = true;
-    }
-
-    /** Whether nothing is sent just now: it waits for a sign of life, or for a snapshot. */
-    boolean isPaused() {
-        return flowPaused || state == ProgressState.SNAPSHOT;
-    }
-
-    PeerProgress view() {
+    PeerProgress view(boolean isLearner) {
+        int inflight =
+                flow instanceof Flow.Streaming streaming ? streaming.window().count() : 0;
+        long snapshot = flow instanceof Flow.Installing installing ? installing.index() : 0;
         return new PeerProgress(
-                match,
-                next,
-                state,
-                learner,
-                recentActive,
-                isPaused(),
-                inflights.count(),
-                inflights.isFull(),
-                pendingSnapshot);
+                match, next(), flow.state(), isLearner, isHeard, flow.isPaused(), inflight, !hasRoom(), snapshot);
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log as one: the durable part behind a {@link LogView}, and the {@link UnstableLog} on top of it.
+ * The log as one: the durable part behind a {@link LogView}, and the {@link PendingLog} on top of it.
  *
  * <p>Invariant: {@code applied <= handed out <= commit <= lastIndex()}, and commit never goes back.
  */
@@ -19,7 +19,7 @@ final class RaftLog {
     private static final long SCAN_BYTES = 1 << 20;
 
     private final LogView view;
-    private final UnstableLog unstable;
+    private final PendingLog tail;
     private final Applying applying;
     private final EntrySize size;
     private final TermStarts starts = new TermStarts();
@@ -29,7 +29,7 @@ final class RaftLog {
 
     RaftLog(LogView view, Applying applying, long commit, EntrySize size) {
         this.view = view;
-        this.unstable = new UnstableLog(view.lastIndex());
+        this.tail = new PendingLog(view.lastIndex());
         this.applying = applying;
         this.commit = commit;
         this.size = size;
@@ -40,8 +40,8 @@ final class RaftLog {
         starts.restore(known);
     }
 
-    UnstableLog unstable() {
-        return unstable;
+    PendingLog tail() {
+        return tail;
     }
 
     Applying applying() {
@@ -57,12 +57,12 @@ final class RaftLog {
     }
 
     long firstIndex() {
-        SnapshotMetadata snapshot = unstable.snapshot();
+        SnapshotMetadata snapshot = tail.snapshot();
         return snapshot == null ? view.firstIndex() : snapshot.getIndex() + 1;
     }
 
     long lastIndex() {
-        return unstable.lastIndex();
+        return tail.lastIndex();
     }
 
     long lastTerm() {
@@ -78,10 +78,10 @@ final class RaftLog {
         if (index > lastIndex()) {
             return LogView.UNKNOWN_TERM;
         }
-        if (index >= unstable.offset()) {
-            return unstable.term(index);
+        if (index > tail.base()) {
+            return tail.get(index).getTerm();
         }
-        SnapshotMetadata snapshot = unstable.snapshot();
+        SnapshotMetadata snapshot = tail.snapshot();
         if (snapshot != null && index <= snapshot.getIndex()) {
             // What the view still shows down there is about to be replaced.
             return index == snapshot.getIndex() ? snapshot.getTerm() : LogView.UNKNOWN_TERM;
@@ -94,8 +94,7 @@ final class RaftLog {
     }
 
     /**
-     * "If the logs have last entries with different terms, then the log with the later term is more up-to-date. If the
-     * logs end with the same term, then whichever log is longer is more up-to-date" (§5.4.1).
+     * Whether a log that ends with this entry is at least as up to date as this log. The last term decides, and then the length (§5.4.1).
      */
     boolean isUpToDate(long otherLastIndex, long otherLastTerm) {
         long lastTerm = lastTerm();
@@ -105,16 +104,16 @@ final class RaftLog {
     /** The newest snapshot there is; null: none just now. */
     @Nullable
     SnapshotMetadata snapshot() {
-        SnapshotMetadata pending = unstable.snapshot();
+        SnapshotMetadata pending = tail.snapshot();
         return pending != null ? pending : view.snapshot();
     }
 
     /** Whether a snapshot waits to be installed, or is being installed. */
     boolean hasPendingSnapshot() {
-        return unstable.snapshot() != null;
+        return tail.snapshot() != null;
     }
 
-    /** As above, of this very leadership, as far as that is known. */
+    /** Whether the entry at this index has this term, and is of the leadership with this mark as far as that is known. */
     boolean matches(long index, long term, long mark) {
         return matches(index, term) && !differs(index, term, mark);
     }
@@ -185,7 +184,7 @@ final class RaftLog {
         return 0;
     }
 
-    /** Appends; a conflicting suffix goes, "the existing entry and all that follow it" (figure 2). */
+    /** Appends these entries, in place of all entries from the first of their indexes on. */
     void append(List<Entry> entries) {
         long from = entries.get(0).getIndex();
         if (from <= commit) {
@@ -193,7 +192,7 @@ final class RaftLog {
                     "append at index " + from + " would replace entries committed up to " + commit);
         }
         starts.append(term(from - 1), entries);
-        unstable.truncateAndAppend(entries);
+        tail.put(entries);
     }
 
     /**
@@ -248,7 +247,7 @@ final class RaftLog {
         commit = snapshot.getIndex();
         restoredIndex = snapshot.getIndex();
         starts.restore(snapshot.getGroup().getTermStartsList());
-        unstable.restore(snapshot);
+        tail.put(snapshot);
     }
 
     /**
@@ -257,49 +256,47 @@ final class RaftLog {
      */
     @Nullable
     List<Entry> slice(long from, long to, long maxBytes) {
-        long offset = unstable.offset();
-        if (from >= offset) {
-            return unstable.slice(from, to, maxBytes, size);
+        List<Entry> onDisk = List.of();
+        if (from < to && from <= tail.base()) {
+            // To the view, a limit of 0 would mean that there is no limit.
+            onDisk = from < firstIndex()
+                    ? null
+                    : view.entries(from, Math.min(to, tail.base() + 1), Math.max(maxBytes, 1));
         }
-        long stableEnd = Math.min(to, offset);
-        // 0 would mean "no limit" to the view, and "one entry" here.
-        List<Entry> stored = view.entries(from, stableEnd, Math.max(maxBytes, 1));
-        if (stored == null || from + stored.size() < stableEnd || to <= offset) {
-            return stored;
+        if (onDisk == null || from + onDisk.size() <= tail.base() || from + onDisk.size() == to) {
+            return onDisk;
         }
-        long left = maxBytes - size.of(stored);
-        if (left < size.of(unstable.slice(offset, offset + 1, 0, size))) {
-            return stored;
+        List<Entry> batch = new ArrayList<>(onDisk);
+        long room = maxBytes - size.of(onDisk);
+        for (long index = from + onDisk.size(); index < to; index++) {
+            Entry entry = tail.get(index);
+            room -= size.of(entry);
+            if (room < 0 && !batch.isEmpty()) {
+                break;
+            }
+            batch.add(entry);
         }
-        List<Entry> joined = new ArrayList<>(stored);
-        joined.addAll(unstable.slice(offset, to, left, size));
-        return joined;
+        return batch;
     }
 
-    /** Where applying could go to now: nothing that is committed but not durable here, unless allowed. */
-    long appliableIndex(boolean allowUnstable) {
-        return allowUnstable ? commit : Math.min(commit, unstable.offset() - 1);
+    long sizeOf(List<Entry> entries) {
+        return size.of(entries);
     }
 
-    boolean hasCommittedToApply(boolean allowUnstable) {
-        // While a snapshot is pending it would be unclear what is applied first.
-        return !applying.isPaused() && !hasPendingSnapshot() && applying.handedOut() < appliableIndex(allowUnstable);
+    /** Up to this index, the disk has this log or is about to get a snapshot of it. */
+    long durableIndex() {
+        return tail.base();
     }
 
-    /** The next entries to apply; null where they are not in memory. Call only where there are some. */
-    @Nullable
-    List<Entry> committedToApply(boolean allowUnstable) {
-        return slice(applying.handedOut() + 1, appliableIndex(allowUnstable) + 1, applying.budget());
+    /** The last entry that may be applied. An entry that is committed elsewhere can still be lost here until it is durable. */
+    long durableCommit() {
+        return Math.min(commit, durableIndex());
     }
 
-    /** The last index of the range to apply that is not in memory, at most {@code maxEntries} long. */
-    long endOfRangeToApply(int maxEntries) {
-        return Math.min(appliableIndex(false), applying.handedOut() + maxEntries);
-    }
-
-    void handOut(List<Entry> entries, boolean allowUnstable) {
-        long last = entries.get(entries.size() - 1).getIndex();
-        applying.handOut(last, size.of(entries), last < appliableIndex(allowUnstable));
+    /** The pending snapshot has replaced the log on the disk. The applier restores it before any further entry. */
+    void snapshotInstalled() {
+        tail.dropSnapshot();
+        applying.appliedTo(restoredIndex);
     }
 
     /** See {@link RawNode#configuredUpTo}. */

@@ -4,14 +4,14 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RawNode {
 
-    /** The addressee of {@link Ready#messages} that are work for the log. */
-    public static final String APPEND_THREAD = "AppendThread";
-
-    /** The addressee of {@link Ready#messages} that are work for the applier. */
-    public static final String APPLY_THREAD = "ApplyThread";
-
+    final RaftCore core;
+    final WriteQueue writes;
     private final CoreConfig config;
-    private final RaftCore core;
+    private final NodeState node;
+    private final RaftLog log;
+    private final Promises promises;
     private final Admission admission;
     private final Readiness readiness;
 
@@ -66,18 +64,14 @@ public final class RawNode {
                 start >= compacted && start <= commit,
                 "applied index " + applied + " is outside of the log's " + compacted + " to " + commit);
         this.config = config;
-        Applying applying = new Applying(config.maxCommittedBytes, start);
-        RaftLog log = new RaftLog(view, applying, commit, entrySize);
+        log = new RaftLog(view, new Applying(config.maxCommittedBytes, start), commit, entrySize);
         log.begin(config.termStarts);
-        ProgressTracker tracker = new ProgressTracker(config.maxInflightMessages, config.maxInflightBytes);
-        try {
-            tracker.switchTo(ConfChanger.restore(tracker, log.lastIndex(), confState));
-        } catch (InvalidChangeException contradictory) {
-            throw new IllegalArgumentException("the configuration is not valid: " + contradictory.getMessage());
-        }
-        core = new RaftCore(config, log, tracker, hardState);
-        admission = new Admission(core.node, log, tracker);
-        readiness = new Readiness(core, config.asyncStorageWrites);
+        node = new NodeState(config.id, hardState, ConfStates.read(confState));
+        core = new RaftCore(RoleContext.of(config, node, log));
+        promises = core.context.promises();
+        admission = new Admission(node, log);
+        writes = new WriteQueue(node, log, core.context.outbox());
+        readiness = new Readiness(core, writes);
     }
 
     private static void require(boolean valid, String contradiction) {
@@ -86,13 +80,8 @@ public final class RawNode {
         }
     }
 
-    static boolean isStorageThread(String id) {
-        return id.equals(APPEND_THREAD) || id.equals(APPLY_THREAD);
-    }
-
     /** One unit of time passes. */
     public void tick() {
-        readiness.stirred();
         core.tick();
     }
 
@@ -101,8 +90,8 @@ public final class RawNode {
      * {@link #step} of a peer's message, or a promise would count from before it was asked for.
      */
     public void passNanos(long nanos) {
-        if (core.promises.areRunning()) {
-            core.changePromises(() -> core.promises.pass(nanos));
+        if (promises.areRunning()) {
+            core.changePromises(() -> promises.pass(nanos));
         }
     }
 
@@ -112,7 +101,7 @@ public final class RawNode {
      * 1.
      */
     public int restTicks() {
-        return core.restTicks();
+        return core.role().restTicks();
     }
 
     /** Stands for election now (§5.2), without waiting for the timeout. */
@@ -136,8 +125,8 @@ public final class RawNode {
      * Why this change could not be made of the configuration in force, for instance that it removes all voters; null: it
      * could. Ask before proposing: a change that turns out to be impossible when it is applied does nothing.
      */
-    public @Nullable String objectionTo(ConfChangeV2 change) {
-        return core.objectionTo(change);
+    public @Nullable ChangeObjection objectionTo(ConfChangeV2 change) {
+        return node.configuration().objectionTo(SeatChange.of(change));
     }
 
     /**
@@ -146,7 +135,9 @@ public final class RawNode {
      */
     public StepOutcome proposeConfChange(ConfChangeV2 change) {
         return propose(Message.newBuilder()
-                .addEntries(ConfChanges.LEAVE_JOINT.toBuilder().setData(change.toByteString())));
+                .addEntries(Entry.newBuilder()
+                        .setType(EntryType.ENTRY_CONF_CHANGE_V2)
+                        .setData(change.toByteString())));
     }
 
     private StepOutcome propose(Message.Builder proposal) {
@@ -163,12 +154,15 @@ public final class RawNode {
      * @return the configuration in force afterwards
      */
     public ConfState applyConfChange(long index, ConfChangeV2 change) {
-        return core.applyConfChange(index, change);
+        if (index > log.restoredIndex()) {
+            core.apply(SeatChange.of(change));
+        }
+        return node.configuration().toConfState();
     }
 
     /** The last entry that is committed and durable here: up to there the log on disk is that of the group. */
     public long durableCommitIndex() {
-        return core.log.appliableIndex(false);
+        return log.hasPendingSnapshot() ? log.applying().handedOut() : log.durableCommit();
     }
 
     /**
@@ -177,26 +171,25 @@ public final class RawNode {
      * over.
      */
     public void configuredUpTo(long index) {
-        core.log.configuredUpTo(index);
+        log.configuredUpTo(index);
     }
 
     /**
      * The index of the snapshot that last took the place of this node's log, 0 where none did since it started. Whatever is
-     * handed out up to there and still on its way to the applier is overtaken: it need not be applied, but its response is
-     * waited for all the same.
+     * handed out up to there and still on its way to the applier is overtaken: it need not be applied, but it must be
+     * reported to {@link #applied} all the same.
      */
     public long restoredIndex() {
-        return core.log.restoredIndex();
+        return log.restoredIndex();
     }
 
     /**
-     * Takes a message from a peer, or a response from a storage thread.
+     * Takes a message from a peer, or one that a {@link Write} has released to this node.
      *
      * <p>Its {@code from} is believed: the transport must have made sure of it, and must let nobody else use this node's
-     * own id or those of the storage threads.
+     * own id.
      */
     public StepOutcome step(Message message) {
-        readiness.stirred();
         return admission.admits(message) ? core.step(message) : StepOutcome.REFUSED;
     }
 
@@ -205,14 +198,26 @@ public final class RawNode {
         return readiness.isReady();
     }
 
-    /** What there is to do; see {@link Ready}. In plain mode {@link #advance} must follow before the next one. */
+    /** What there is to do; see {@link Ready}. */
     public Ready ready() {
         return readiness.take();
     }
 
-    /** Plain mode alone: everything the last Ready asked for is done. */
-    public void advance() {
-        readiness.advance();
+    /** All writes up to the one with this number are durable. */
+    public void written(long number) {
+        writes.written(number);
+    }
+
+    /** The {@link ApplyBatch} that ends at this index is applied, and all before it. A report of anything else is refused. */
+    public StepOutcome applied(long last) {
+        if (!log.applying().isOutstanding(last)) {
+            return StepOutcome.REFUSED;
+        }
+        log.applying().completed(last);
+        if (core.role() instanceof Leader leader) {
+            leader.applied();
+        }
+        return StepOutcome.TAKEN;
     }
 
     /**
@@ -230,7 +235,7 @@ public final class RawNode {
 
     /** What a lease of this node, should it lead, can rest on now. Changes with {@link #tick} and {@link #step}. */
     public LeaseRounds lease() {
-        return core.lease.rounds();
+        return core.role() instanceof Leader leader ? leader.lease.rounds() : LeaseRounds.NONE;
     }
 
     /**
@@ -239,17 +244,17 @@ public final class RawNode {
      */
     public void keepLeases(boolean keep) {
         require(!keep || config.checkQuorum, "leases need check-quorum");
-        core.promises.keepLeases(keep);
+        promises.keepLeases(keep);
     }
 
     /** The promise that this node asks its followers for, as a leader that keeps leases. */
     public long promiseNanos() {
-        return core.promises.askedNanos();
+        return promises.askedNanos();
     }
 
     /** How long this leader has yet to wait for promises before its first commit; 0: it does not wait, or does not lead. */
     public long awaitedNanos() {
-        return core.node.isLeader() ? core.promises.awaitedNanos() : 0;
+        return core.role() instanceof Leader ? promises.awaitedNanos() : 0;
     }
 
     /**
@@ -257,7 +262,7 @@ public final class RawNode {
      * said before it keeps any.
      */
     public void promisedNothing() {
-        core.changePromises(core.promises::promisedNothing);
+        core.changePromises(promises::promisedNothing);
     }
 
     /**
@@ -266,41 +271,53 @@ public final class RawNode {
      * same. True until said otherwise.
      */
     public void setItself(boolean itself) {
-        core.roles.setItself(itself);
+        node.setItself(itself);
     }
 
     /** Hands leadership to {@code toId} (thesis §3.10); at a follower, asks the leader to. */
     public void transferLeadership(String toId) {
         require(!toId.isEmpty(), "leadership can only be handed to somebody: the id is empty");
-        core.step(Message.newBuilder()
-                .setType(MessageType.MSG_TRANSFER_LEADER)
-                .setFrom(toId)
-                .build());
+        core.role()
+                .handOver(Message.newBuilder()
+                        .setType(MessageType.MSG_TRANSFER_LEADER)
+                        .setFrom(toId)
+                        .build());
     }
 
     /** Whether this node hands its leadership over. It takes no proposals meanwhile. */
     public boolean isTransferring() {
-        return core.transfer.isUnderWay();
+        return core.role() instanceof Leader leader && leader.handover.isUnderWay();
     }
 
     /** Forgets who leads, so that pre-votes can be granted at once. */
     public void forgetLeader() {
-        core.forgetLeader();
+        if (core.role() instanceof Follower follower) {
+            follower.forgetLeader();
+        }
     }
 
     /** The last message to the peer may be lost. */
     public void reportUnreachable(String peerId) {
-        core.reportUnreachable(peerId);
+        ifLeaderOf(peerId, Progress::connectionLost);
     }
 
     /** How the snapshot sent to the peer ended. */
     public void reportSnapshot(String peerId, boolean success) {
-        core.reportSnapshot(peerId, success);
+        ifLeaderOf(peerId, follower -> follower.snapshotEnded(success));
+    }
+
+    private void ifLeaderOf(String peerId, Consumer<Progress> report) {
+        Progress follower = core.role() instanceof Leader leader ? leader.followers.get(peerId) : null;
+        if (follower != null) {
+            report.accept(follower);
+        }
     }
 
     /** Entries that {@link Ready#logReads} asked for. Empty: they could not be read; ask again later. */
     public void logRead(LogRead request, List<Entry> entries) {
-        core.logRead(request, entries);
+        if (core.role() instanceof Leader leader) {
+            leader.replication.deliver(request, entries);
+        }
     }
 
     /**
@@ -309,37 +326,37 @@ public final class RawNode {
      * again with each of its heartbeats' answers.
      */
     public boolean wantsSnapshot() {
-        return core.replication.takeSnapshotWanted();
+        return core.role() instanceof Leader leader && leader.replication.takeSnapshotWanted();
     }
 
     /** Members that have turned out to have another history since this was last asked; they do so again and again. */
     public List<OtherHistory> takeOtherHistories() {
-        return core.histories.take();
+        return core.context.histories().take();
     }
 
     /** Whether this node has committed what its group lacks. Then its state is none that the group ever had. */
     public boolean isKeptApart() {
-        return core.node.isKeptApart();
+        return node.isKeptApart();
     }
 
     /** The current term. */
     public long term() {
-        return core.node.term();
+        return node.term();
     }
 
     /** Whom it voted for in this term; empty: nobody. */
     public String vote() {
-        return core.node.vote();
+        return node.vote();
     }
 
     /** The current role. */
     public RaftRole role() {
-        return core.node.role();
+        return core.role().name();
     }
 
     /** Whom this node believes to lead; empty: nobody. */
     public String leaderId() {
-        return core.node.leaderId();
+        return core.role().leaderId();
     }
 
     /**
@@ -347,53 +364,50 @@ public final class RawNode {
      * quorum.
      */
     public int electionTicksLeft() {
-        return core.ticks.electionLeft(core.node.isLeader());
+        return core.role().timer().left();
     }
 
-    /** Ticks until its next heartbeat; of use for a leader alone. */
+    /** The ticks until the next heartbeat of a leader. It is 0 in any other role. */
     public int heartbeatTicksLeft() {
-        return core.heartbeatLeft();
+        return core.role() instanceof Leader leader ? leader.heartbeatTicksLeft() : 0;
     }
 
     /** The last index in the log, durable or not. */
     public long lastIndex() {
-        return core.log.lastIndex();
+        return log.lastIndex();
     }
 
     /** The highest index known to be committed. */
     public long commitIndex() {
-        return core.log.commit();
+        return log.commit();
     }
 
     /** The highest index reported applied. */
     public long appliedIndex() {
-        return core.log.applied();
+        return log.applied();
     }
 
     /** A copy of all there is to know; for people and tests, not for every batch. */
     public Status status() {
         return new Status(
                 config.id,
-                core.hardState(),
+                writes.hardState(),
                 readiness.softState(),
-                core.log.applied(),
-                core.tracker.configuration().toConfState(),
+                log.applied(),
+                node.configuration().toConfState(),
                 progress(),
-                core.transfer.transferee());
+                core.role() instanceof Leader leader ? leader.handover.successor() : NodeState.NOBODY);
     }
 
     /** A copy of how far each member is, this node included; empty unless this node leads. */
     public Map<String, Status.PeerProgress> progress() {
-        if (!core.node.isLeader()) {
-            return Map.of();
-        }
-        Map<String, Status.PeerProgress> progress = new LinkedHashMap<>();
-        core.tracker.progress().forEach((id, known) -> progress.put(id, known.view()));
-        return Collections.unmodifiableMap(progress);
+        return core.role() instanceof Leader leader ? leader.followers.view(node.configuration()) : Map.of();
     }
 
     /** Overrides chance, for scripts that must go the same way everywhere. */
     void randomizedElectionTimeout(int ticks) {
-        core.ticks.randomizedTimeout(ticks);
+        if (!(core.role() instanceof Leader)) {
+            core.role().timer().setLength(ticks);
+        }
     }
 }

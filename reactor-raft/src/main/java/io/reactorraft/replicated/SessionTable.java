@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The open sessions and the outcomes of their latest commands, so that a command that is proposed again is not applied
- * again (§8: "the state machine tracks the latest serial number processed for each client, along with the associated
- * response").
+ * again (§8).
  *
  * <p>It is a function of the log: times are those of the entries, and limits are replicated settings. A session ends
  * when it is closed, or when it was not used for longer than the timeout. A session keeps at most {@link #MAX_OUTCOMES}

@@ -14,7 +14,8 @@ import reactor.core.publisher.Mono;
  * <p><b>Threads.</b> {@link #hardState} and {@link #view} answer from memory and never block. Everything else may be
  * called from any thread, returns at once, does its work on the store's own thread, and signals there.
  *
- * <p><b>Subscriptions.</b> Nothing happens before one. Work is done in the order of the first subscriptions. A write is done once;
+ * <p><b>Subscriptions.</b> Nothing happens before one. Work is done in the order of the first subscriptions, and appends
+ * complete in that order. A write is done once;
  * later subscribers get the same outcome.
  *
  * <p><b>Errors.</b> A write is refused, with nothing of it written and the store going on, by

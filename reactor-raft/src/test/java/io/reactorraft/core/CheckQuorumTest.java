@@ -7,8 +7,11 @@ import static io.reactorraft.core.Messages.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.ConfChangeType;
+import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,7 +61,7 @@ class CheckQuorumTest {
         assertThat(leader.raw().role()).isEqualTo(RaftRole.LEADER);
     }
 
-    /** §6: a vote asked for "within the minimum election timeout of hearing from a current leader". */
+    /** §6: a node that has just heard its leader ignores a request for its vote. */
     @Test
     void whoHasHeardItsLeaderDoesNotEvenAdoptTheTermOfACandidate() {
         Cluster cluster = cluster(false);
@@ -116,16 +119,27 @@ class CheckQuorumTest {
         assertThat(leader.raw().role()).isEqualTo(RaftRole.FOLLOWER);
     }
 
-    /** C06 of the usual faults. */
+    /** Whenever a silent voter joins, it counts as present at one check of the quorum, and not at the next. */
     @Test
-    void aMemberThatHasJustJoinedCountsAsHeard() {
-        Cluster cluster = Cluster.of(1);
-        TestNode leader = cluster.elect(1);
-        leader.tick(9);
-        leader.proposeChange(Cluster.change(ConfChangeType.ADD_VOTER, "n2"));
-        cluster.settle();
-        leader.tick(1);
-        assertThat(leader.raw().role()).isEqualTo(RaftRole.LEADER);
+    void aMemberThatHasJustJoinedCountsAsHeardOnce() {
+        for (int ticksBefore = 0; ticksBefore < 25; ticksBefore++) {
+            TestNode leader = Cluster.of(1).elect(1);
+            leader.tick(ticksBefore);
+            leader.raw()
+                    .applyConfChange(
+                            1,
+                            ConfChangeV2.newBuilder()
+                                    .addChanges(Cluster.change(ConfChangeType.ADD_VOTER, "n2"))
+                                    .build());
+            List<RaftRole> afterChecks = new ArrayList<>();
+            for (int check = 0; check < 2; check++) {
+                leader.tick(leader.raw().electionTicksLeft());
+                afterChecks.add(leader.raw().role());
+            }
+            assertThat(afterChecks)
+                    .as("after %s ticks", ticksBefore)
+                    .containsExactly(RaftRole.LEADER, RaftRole.FOLLOWER);
+        }
     }
 
     @Test

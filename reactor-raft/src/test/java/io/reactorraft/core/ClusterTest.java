@@ -2,20 +2,14 @@ package io.reactorraft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
-/** Whole clusters in memory, with and without asynchronous storage writes. */
+/** A whole cluster in memory. */
 class ClusterTest {
 
-    private static Cluster cluster(int size, boolean async) {
-        return Cluster.of(size, config -> config.asyncStorageWrites(async));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void threeNodesElectALeaderAndCommit(boolean async) {
-        Cluster cluster = cluster(3, async);
+    @Test
+    void threeNodesElectALeaderAndCommit() {
+        Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(1);
 
         assertThat(leader.propose("a", "b")).isEqualTo(StepOutcome.TAKEN);

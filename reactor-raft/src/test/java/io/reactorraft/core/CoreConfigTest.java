@@ -19,9 +19,6 @@ class CoreConfigTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> CoreConfig.builder("").build())
                 .withMessage("id must not be empty");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> CoreConfig.builder(RawNode.APPEND_THREAD).build())
-                .withMessage("id must not be that of a storage thread: AppendThread");
         refused("tickNanos must be positive", config -> config.tickNanos(0));
         refused("heartbeatTicks must be positive", config -> config.heartbeatTicks(0));
         refused("electionTicks must be more than heartbeatTicks", config -> config.electionTicks(1));

@@ -24,10 +24,7 @@ class FaultsOfTheReferenceTest {
 
     @Test
     void aCandidateAsksForNoVoteBeforeItsTermIsDurable() {
-        TestNode candidate = new TestNode(
-                "n1",
-                PaperNodes.THREE,
-                config -> config.asyncStorageWrites(true).preVote(false));
+        TestNode candidate = new TestNode("n1", PaperNodes.THREE, config -> config.preVote(false));
         candidate.raw().campaign();
         List<Message> sent = new ArrayList<>();
         candidate.takeReady(sent);
@@ -37,8 +34,8 @@ class FaultsOfTheReferenceTest {
     }
 
     /**
-     * §5.1: "If a server receives a request with a stale term number, it rejects the request". A learner that was a candidate
-     * once has a higher term than the group, and never campaigns again: its answer is all that the leader can hear of it.
+     * §5.1: a request of an earlier term is refused. A learner that was a candidate once has a higher term than the group, and
+     * never campaigns again. Its refusal is all that the leader can hear of it.
      */
     @Test
     void aLearnerWithAHigherTermIsHeardAlthoughNobodyChecksQuorums() {
@@ -140,7 +137,7 @@ class FaultsOfTheReferenceTest {
     /** The snapshot's configuration has the change already, and perhaps later ones that undo it. */
     @Test
     void aChangeThatASnapshotHasOvertakenOnItsWayToTheApplierDoesNothing() {
-        TestNode follower = new TestNode("n1", PaperNodes.THREE, config -> config.asyncStorageWrites(true));
+        TestNode follower = new TestNode("n1", PaperNodes.THREE, config -> config);
         Entry change = Entry.newBuilder()
                 .setIndex(1)
                 .setTerm(1)

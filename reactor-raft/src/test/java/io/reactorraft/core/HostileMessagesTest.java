@@ -17,23 +17,21 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever comes in, nothing may throw, and nothing may grow without bound. */
 class HostileMessagesTest {
 
-    private static final int SEEDS = 400;
+    private static final int SEEDS = 800;
     private static final int MESSAGES = 300;
     private static final List<String> SENDERS =
-            List.of("n1", "n2", "n3", "n2", "n3", "n2", "n3", "n2", "n3", "n2", "n3", "stranger", "", "AppendThread");
+            List.of("n1", "n2", "n3", "n2", "n3", "n2", "n3", "n2", "n3", "n2", "n3", "stranger", "");
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void noMessageMakesANodeThrow(boolean async) {
+    @Test
+    void noMessageMakesANodeThrow() {
         long taken = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            TestNode node = node(random, async);
+            TestNode node = node(random);
             List<Message> received = new ArrayList<>();
             try {
                 for (int i = 0; i < MESSAGES; i++) {
@@ -52,7 +50,7 @@ class HostileMessagesTest {
         assertThat(taken).as("messages that got through").isGreaterThan(SEEDS * MESSAGES / 10);
     }
 
-    private static TestNode node(SplittableRandom random, boolean async) {
+    private static TestNode node(SplittableRandom random) {
         ConfState members = ConfState.newBuilder()
                 .addAllVoters(List.of("n1", "n2", "n3"))
                 .addLearners("n4")
@@ -63,8 +61,7 @@ class HostileMessagesTest {
                 "n1",
                 members,
                 random.nextInt(3),
-                config -> config.asyncStorageWrites(async)
-                        .preVote(preVote)
+                config -> config.preVote(preVote)
                         .checkQuorum(checkQuorum)
                         .electionTicks(3)
                         .maxInflightMessages(4));
@@ -136,9 +133,7 @@ class HostileMessagesTest {
                             .addLearners(random.nextInt(3) == 0 ? "n2" : "n3")
                             .setAutoLeave(random.nextInt(5) == 0)));
         }
-        // What the storage threads of this very node would say is believed, as the transport lets nobody else say it.
-        boolean isStorageAnswer = type == MessageType.MSG_STORAGE_APPEND_RESPONSE;
-        return isStorageAnswer ? message.setFrom("n2").build() : message.build();
+        return message.build();
     }
 
     private static long anyNumber(SplittableRandom random, long around) {
@@ -281,57 +276,6 @@ class HostileMessagesTest {
                 .satisfies(progress -> assertThat(progress.match()).isEqualTo(1));
     }
 
-    /** Only storage threads answer for storage: a peer that could would make entries durable that are nowhere. */
-    @ParameterizedTest
-    @ValueSource(strings = {"n2", "n1", "ApplyThread", ""})
-    void nobodyElseSpeaksForTheLogsThread(String from) {
-        TestNode leader = Cluster.of(3).elect(1);
-        leader.propose("a");
-        Message answer = Message.newBuilder()
-                .setType(MessageType.MSG_STORAGE_APPEND_RESPONSE)
-                .setFrom(from)
-                .setTo("n1")
-                .setTerm(1)
-                .setIndex(2)
-                .setLogTerm(1)
-                .build();
-        assertThat(leader.raw().step(answer)).isEqualTo(StepOutcome.REFUSED);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"n2", "n1", "AppendThread", ""})
-    void nobodyElseSpeaksForTheApplyThread(String from) {
-        TestNode leader = Cluster.of(3).elect(1);
-        Message answer = Message.newBuilder()
-                .setType(MessageType.MSG_STORAGE_APPLY_RESPONSE)
-                .setFrom(from)
-                .setTo("n1")
-                .setIndex(1)
-                .build();
-        assertThat(leader.raw().step(answer)).isEqualTo(StepOutcome.REFUSED);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {2, -1})
-    void aSnapshotThatCannotHaveBeenInstalledIsRefused(long index) {
-        TestNode node = Cluster.of(3).elect(1);
-        Message answer = Message.newBuilder()
-                .setType(MessageType.MSG_STORAGE_APPEND_RESPONSE)
-                .setFrom(RawNode.APPEND_THREAD)
-                .setTo("n1")
-                .setTerm(1)
-                .setSnapshot(SnapshotMetadata.newBuilder().setIndex(index).setTerm(1))
-                .build();
-        assertThat(node.raw().step(answer)).isEqualTo(StepOutcome.REFUSED);
-        assertThat(node.raw().appliedIndex()).isEqualTo(1);
-        assertThat(node.raw()
-                        .step(answer.toBuilder()
-                                .setSnapshot(answer.getSnapshot().toBuilder().setIndex(1))
-                                .build()))
-                .as("what is committed may have been")
-                .isEqualTo(StepOutcome.TAKEN);
-    }
-
     /** Entries out of line, and changes that nobody could apply. */
     @Test
     void anAppendThatCannotBeIsRefused() {
@@ -367,6 +311,16 @@ class HostileMessagesTest {
                 .addEntries(entry.clone().setIndex(3).setTerm(1))
                 .build();
         assertThat(cluster.node(2).raw().step(falling)).as("terms fall").isEqualTo(StepOutcome.REFUSED);
+    }
+
+    @Test
+    void aSnapshotWhoseMembersContradictOneAnotherIsRefused() {
+        TestNode follower = Cluster.of(3).node(1);
+        ConfState contradictory =
+                ConfState.newBuilder().addVoters("n1").addLearners("n1").build();
+        assertThat(follower.raw().step(Messages.snapshot("n2", "n1", 1, MemoryLog.snapshotAt(5, 1, contradictory))))
+                .isEqualTo(StepOutcome.REFUSED);
+        assertThat(follower.raw().commitIndex()).isZero();
     }
 
     @Test

@@ -52,18 +52,6 @@ class InflightsTest {
         assertThat(window.count()).isZero();
     }
 
-    @Test
-    void resetForgetsMessagesAndBytes() {
-        Inflights window = new Inflights(2, 5);
-        window.add(1, 5);
-        window.reset();
-        assertThat(window.isFull()).isFalse();
-        assertThat(window.count()).isZero();
-        window.add(1, 1);
-        window.add(2, 1);
-        assertThat(window.isFull()).isTrue();
-    }
-
     /** The ring wraps around and grows at every position of its start. */
     @Test
     void itCountsLikeAQueue() {

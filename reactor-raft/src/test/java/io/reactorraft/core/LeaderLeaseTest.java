@@ -127,7 +127,7 @@ class LeaderLeaseTest {
                 .containsExactly(1L, 1L);
     }
 
-    /** §8: "Leaders must have the latest information on which entries are committed". */
+    /** §8: a new leader's commit index may lag until it has committed an entry of its own. */
     @Test
     void thereIsNoLeaseBeforeAnEntryOfTheTermIsCommitted() {
         TestNode leader = new TestNode(
@@ -273,7 +273,7 @@ class LeaderLeaseTest {
         assertThat(leader.raw().lease().confirmed()).isEqualTo(round);
     }
 
-    /** §6: "Agreement ... requires separate majorities from both the old and new configurations". */
+    /** §6: a joint configuration needs a majority of each side. */
     @Test
     void whileTheConfigurationIsJointBothMajoritiesConfirm() {
         Cluster cluster = cluster(3);

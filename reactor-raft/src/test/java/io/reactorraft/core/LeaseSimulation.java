@@ -69,7 +69,6 @@ final class LeaseSimulation {
         this.membershipChanges = membershipChanges;
         int voters = random.nextBoolean() ? 3 : 5;
         boolean preVote = random.nextBoolean();
-        boolean async = random.nextBoolean();
         ConfState members =
                 ConfState.newBuilder().addAllVoters(IDS.subList(0, voters)).build();
         for (String id : IDS) {
@@ -82,7 +81,6 @@ final class LeaseSimulation {
                             .electionTicks(ELECTION_TICKS)
                             .heartbeatTicks(HEARTBEAT_TICKS)
                             .preVote(preVote)
-                            .asyncStorageWrites(async)
                             .leases(true));
             // Clocks differ by a twentieth at most; a lease leaves a fifth.
             hosts.put(id, new Host(node, TICK - 1 + random.nextInt(3), random.nextInt(TICK)));
@@ -196,7 +194,7 @@ final class LeaseSimulation {
         }
         if (random.nextInt(3) == 0) {
             host.node.doAppendWork(out);
-            host.node.doApplyWork(out);
+            host.node.doApplyWork();
         }
         for (Message message : out) {
             // Mostly soon, sometimes so late that much has happened.

@@ -145,7 +145,7 @@ class MembershipChangeTest {
         assertThat(leader.members().getVotersOutgoingList()).isEmpty();
     }
 
-    /** §6: "Log entries are replicated to all servers in both configurations", and both majorities must have them. */
+    /** §6: the members of both sides are sent the entries, and a majority of each side must have them. */
     @Test
     void whileJointBothMajoritiesMustAcknowledge() {
         Cluster cluster = withNewcomer(3, "n4");
@@ -174,7 +174,7 @@ class MembershipChangeTest {
         assertThat(leader.raw().commitIndex()).as("n1 alone of the old ones").isEqualTo(joint + 1);
     }
 
-    /** C01 and C02 of the usual faults: "only one at a time" (thesis §4.1), also across leaders. */
+    /** C01 and C02 of the usual faults: a change waits for the change before it (thesis §4.1), also across leaders. */
     @Test
     void aSecondChangeWhileOneIsPendingDoesNothing() {
         TestNode leader = Cluster.of(3).elect(1);
@@ -269,7 +269,7 @@ class MembershipChangeTest {
         TestNode leader = cluster.elect(1);
         ConfChangeV2 all =
                 ConfChangeV2.newBuilder().addChanges(change(REMOVE_NODE, "n1")).build();
-        assertThat(leader.raw().objectionTo(all)).isEqualTo("removed all voters");
+        assertThat(leader.raw().objectionTo(all)).isEqualTo(ChangeObjection.NO_VOTER_LEFT);
         assertThat(leader.raw().proposeConfChange(all)).isEqualTo(StepOutcome.TAKEN);
         cluster.settle();
         assertThat(leader.raw().appliedIndex()).isEqualTo(2);
@@ -279,18 +279,23 @@ class MembershipChangeTest {
                 .isNull();
     }
 
-    /** C04 of the usual faults: fewer are needed after a removal, so something may be committed by it. */
-    @Test
-    void aSmallerGroupCommitsWhatItHolds() {
-        Cluster cluster = Cluster.of(2);
+    /** C04 of the usual faults: half of an even group is a majority once a silent voter is removed, without any further message. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4, 6})
+    void aSmallerGroupCommitsWhatItHolds(int size) {
+        Cluster cluster = Cluster.of(size);
         TestNode leader = cluster.elect(1);
-        cluster.lose(message -> message.getTo().equals("n2"));
-        leader.proposeChange(change(REMOVE_NODE, "n2"));
-        leader.propose("b");
-        leader.settle();
-        leader.raw().step(acknowledge("n2", "n1", 1, 2));
-        leader.settle();
-        assertThat(leader.commands()).containsExactly("b");
+        cluster.lose(message -> Integer.parseInt(message.getTo().substring(1)) > size / 2);
+        leader.propose("held by half");
+        cluster.settle();
+        assertThat(leader.raw().commitIndex()).isEqualTo(1);
+        leader.raw()
+                .applyConfChange(
+                        1,
+                        ConfChangeV2.newBuilder()
+                                .addChanges(change(REMOVE_NODE, "n" + size))
+                                .build());
+        assertThat(leader.raw().commitIndex()).isEqualTo(2);
     }
 
     /** C05 of the usual faults. */
@@ -330,12 +335,9 @@ class MembershipChangeTest {
     /** E17 of the usual faults: the change may have taken the vote from those it would count. */
     @Test
     void whoHasACommittedChangeToApplyDoesNotCampaign() {
-        TestNode node = new TestNode(
-                "n1",
-                PaperNodes.THREE,
-                config -> config.asyncStorageWrites(true).preVote(false));
+        TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config.preVote(false));
         Entry removal =
-                ConfChanges.LEAVE_JOINT.toBuilder().setIndex(1).setTerm(1).build();
+                SeatChange.END_OF_JOINT_PHASE.toBuilder().setIndex(1).setTerm(1).build();
         node.raw()
                 .step(Messages.message(MessageType.MSG_APPEND, "n2", "n1", 1)
                         .setCommit(1)

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Thesis §9.6: "a candidate only increments its term if it first learns from a majority that they would vote for it". */
+/** Thesis §9.6: a node raises its term only after a majority has said that it could win. */
 class PreVoteTest {
 
     private static Cluster cluster() {

@@ -8,11 +8,9 @@ import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
-import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,16 +33,6 @@ class RaftLogTest {
         log.append(entries(4, 2, 2));
         log.commitTo(commit);
         return log;
-    }
-
-    private static List<Long> indexes(Iterable<Entry> entries) {
-        return StreamSupport.stream(entries.spliterator(), false)
-                .map(Entry::getIndex)
-                .toList();
-    }
-
-    private static List<Entry> toApply(RaftLog log, boolean allowUnstable) {
-        return Objects.requireNonNull(log.committedToApply(allowUnstable), "not in memory");
     }
 
     @ParameterizedTest
@@ -82,8 +70,7 @@ class RaftLogTest {
         RaftLog log = log(0, 0, CoreConfig.NO_LIMIT);
         log.append(entries(2, 2, 2));
         log.commitTo(3);
-        assertThat(log.appliableIndex(false)).isEqualTo(1);
-        assertThat(log.appliableIndex(true)).isEqualTo(3);
+        assertThat(log.durableCommit()).isEqualTo(1);
     }
 
     @Test
@@ -136,13 +123,16 @@ class RaftLogTest {
     }
 
     @Test
-    void theCommitIndexNeverGoesBackAndNeverBeyondTheLog() {
-        RaftLog log = log(2);
-        log.commitTo(1);
-        assertThat(log.commit()).isEqualTo(2);
-        log.commitTo(5);
-        assertThat(log.commit()).isEqualTo(5);
-        assertThatThrownBy(() -> log.commitTo(6)).isInstanceOf(BrokenInvariantException.class);
+    void theCommitIndexIsTheHighestThatWasNamedAndStaysWithinTheLog() {
+        RaftLog log = log(0);
+        long highest = 0;
+        for (long index :
+                new SplittableRandom(2).longs(30, 0, log.lastIndex() + 1).toArray()) {
+            log.commitTo(index);
+            highest = Math.max(highest, index);
+            assertThat(log.commit()).isEqualTo(highest);
+        }
+        assertThatThrownBy(() -> log.commitTo(log.lastIndex() + 1)).isInstanceOf(BrokenInvariantException.class);
     }
 
     @ParameterizedTest
@@ -221,37 +211,6 @@ class RaftLogTest {
             index--;
         }
         return index;
-    }
-
-    @Test
-    void onlyDurableCommittedEntriesAreAppliedUnlessAllowed() {
-        RaftLog log = log(5);
-        assertThat(indexes(toApply(log, false))).containsExactly(1L, 2L, 3L);
-        assertThat(indexes(toApply(log, true))).containsExactly(1L, 2L, 3L, 4L, 5L);
-        log.handOut(toApply(log, false), false);
-        assertThat(log.hasCommittedToApply(false)).isFalse();
-        assertThat(log.hasCommittedToApply(true)).isTrue();
-    }
-
-    @Test
-    void applyingPausesAtItsLimitAndGoesOnWhenReported() {
-        disk.append(entries(1, 1, 1, 1, 1, 1));
-        int each = disk.all().get(0).getSerializedSize();
-        RaftLog log = new RaftLog(disk, new Applying(2L * each, 0), 5, EntrySize.SERIALIZED);
-        log.handOut(toApply(log, true), true);
-        assertThat(log.applying().handedOut()).isEqualTo(2);
-        assertThat(log.hasCommittedToApply(true)).isFalse();
-        log.applying().completed(2);
-        assertThat(indexes(toApply(log, true))).containsExactly(3L, 4L);
-    }
-
-    @Test
-    void nothingIsAppliedWhileASnapshotIsPending() {
-        RaftLog log = log(3);
-        log.restore(MemoryLog.snapshotAt(10, 7, ConfState.getDefaultInstance()));
-        log.append(entries(11, 7));
-        log.commitTo(11);
-        assertThat(log.hasCommittedToApply(true)).isFalse();
     }
 
     @Test

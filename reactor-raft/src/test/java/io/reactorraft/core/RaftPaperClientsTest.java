@@ -28,8 +28,7 @@ class RaftPaperClientsTest {
 
     // ------------------------------------------------------------------------------- 7 and figure 13, snapshots
 
-    /** §7: "the leader must occasionally send snapshots to followers that lag behind ... when the leader has already
-     * discarded the next log entry that it needs to send". */
+    /** §7: a follower whose next entry is compacted gets a snapshot instead. */
     @Test
     void aFollowerThatLacksWhatIsDiscardedGetsASnapshot() {
         Cluster cluster = Cluster.of(3);
@@ -46,7 +45,7 @@ class RaftPaperClientsTest {
         assertThat(cluster.node(3).raw().appliedIndex()).isEqualTo(3);
     }
 
-    /** Figure 13, 1: "Reply immediately if term < currentTerm". */
+    /** Figure 13, step 1: a snapshot of an earlier term's leader is not installed. */
     @Test
     void aSnapshotOfAStaleLeaderIsNotInstalled() {
         TestNode node = node(3, 1, 2, 3);
@@ -56,7 +55,7 @@ class RaftPaperClientsTest {
         assertThat(node.raw().leaderId()).isEmpty();
     }
 
-    /** §7: where the snapshot holds what is not in the log, "the follower discards its entire log". */
+    /** §7: a snapshot that goes beyond the log, or contradicts it, takes the place of the whole log. */
     @ParameterizedTest
     @CsvSource({"9, 3", "3, 2"})
     void aSnapshotThatTheLogDoesNotMatchReplacesIt(long index, long term) {
@@ -68,7 +67,7 @@ class RaftPaperClientsTest {
         assertThat(node.raw().appliedIndex()).isEqualTo(index);
     }
 
-    /** §7: else "entries following the snapshot are still valid and must be retained". */
+    /** §7: a snapshot of a prefix of the log leaves the later entries alone. */
     @Test
     void aSnapshotThatTheLogMatchesLeavesWhatFollows() {
         TestNode node = node(3, 1, 1, 1, 1);
@@ -78,7 +77,7 @@ class RaftPaperClientsTest {
         assertThat(node.raw().commitIndex()).isEqualTo(2);
     }
 
-    /** §7: a snapshot holds "the latest configuration in the log as of last included index". */
+    /** §7: a snapshot brings the configuration that was in force at its index. */
     @Test
     void aSnapshotBringsItsConfiguration() {
         TestNode node = node(3);
@@ -102,7 +101,7 @@ class RaftPaperClientsTest {
         assertThat(cluster.node(3).commands()).containsExactly("a");
     }
 
-    /** §8: "a leader must have the latest information on which entries are committed", by "a blank no-op entry". */
+    /** §8: a new leader answers reads only after it has committed the empty entry that begins its term. */
     @Test
     void noReadIsServedBeforeTheLeadersFirstCommit() {
         TestNode leader = leader(3, 1, 1);
@@ -121,8 +120,7 @@ class RaftPaperClientsTest {
         assertThat(leader.readStates()).containsExactly(new ReadState(3, READ));
     }
 
-    /** §8: "a leader must check whether it has been deposed before processing a read-only request", "by having the leader
-     * exchange heartbeat messages with a majority of the cluster" (thesis §6.4: ReadIndex). */
+    /** §8 and thesis §6.4: before it answers a read, a leader makes sure by a round of heartbeats that it still leads. */
     @Test
     void aReadIsServedOnceAMajorityHasAnsweredAHeartbeatThatCameAfterIt() {
         Cluster cluster = Cluster.of(3);
@@ -139,7 +137,7 @@ class RaftPaperClientsTest {
         assertThat(leader.readStates()).containsExactly(new ReadState(1, READ));
     }
 
-    /** Thesis §6.4: "followers can help offload the processing of read-only queries": they ask the leader for the index. */
+    /** Thesis §6.4: a follower can serve a read, with an index that it gets from the leader. */
     @Test
     void aFollowerAsksItsLeader() {
         Cluster cluster = Cluster.of(3);
@@ -170,8 +168,7 @@ class RaftPaperClientsTest {
 
     // ------------------------------------------------------------------------------------- thesis 9.6, pre-votes
 
-    /** Thesis §9.6: "a candidate only increments its term if it first learns from a majority of the cluster that they
-     * would be willing to grant the candidate their votes". */
+    /** Thesis §9.6: a node that could not win does not raise its term. */
     @Test
     void aCandidateFirstAsksWhetherItWouldWin() {
         TestNode node = new TestNode("n1", THREE, config -> config);
@@ -186,7 +183,7 @@ class RaftPaperClientsTest {
         assertThat(only(node.settle(), MessageType.MSG_VOTE)).hasSize(2);
     }
 
-    /** Thesis §9.6: who grants it "if the candidate's log is sufficiently up-to-date" and no leader was heard of. */
+    /** Thesis §9.6: a pre-vote needs a log that is up to date, and a voter that has not heard a leader lately. */
     @ParameterizedTest
     @CsvSource({"2, 2, true", "1, 2, false", "3, 1, false"})
     void aPreVoteIsForALogThatIsUpToDate(long lastIndex, long lastTerm, boolean granted) {

@@ -22,13 +22,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** As {@link RaftPaperTest}: the sentences on the log, on safety, and on what must be durable. */
 class RaftPaperLogTest {
 
     // ----------------------------------------------------------------------------------------- 5.3 Log replication
 
-    /** §5.3: "The leader appends the command to its log as a new entry, then issues AppendEntries RPCs in parallel". */
+    /** §5.3: a proposal becomes an entry of the leader's log, and goes to all followers at once. */
     @Test
     void aBatchOfProposalsIsOneMessageToEachFollower() {
         TestNode leader = leader(3);
@@ -46,25 +47,20 @@ class RaftPaperLogTest {
         });
     }
 
-    /** §5.3: "A log entry is committed once the leader ... has replicated it on a majority of the servers". */
+    /** §5.3: the leader commits an entry with the acknowledgement that completes a majority, and not earlier. */
     @ParameterizedTest
-    @CsvSource({
-        "1, '', true",
-        "3, '', false",
-        "3, n2, true",
-        "3, n2 n3, true",
-        "5, n2, false",
-        "5, n2 n5, true",
-        "5, n2 n3 n4 n5, true"
-    })
-    void anEntryOnAMajorityIsCommitted(int members, String acknowledging, boolean committed) {
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    void anEntryOnAMajorityIsCommitted(int members) {
         TestNode leader = leader(members);
-        leader.settle();
-        for (String id : acknowledging.isEmpty() ? new String[0] : acknowledging.split(" ")) {
-            leader.raw().step(acknowledge(id, "n1", 1, 1));
+        for (int holders = 1; holders <= members; holders++) {
+            if (holders > 1) {
+                leader.raw().step(acknowledge("n" + holders, "n1", 1, 1));
+            }
+            leader.settle();
+            assertThat(leader.raw().commitIndex())
+                    .as("with %s holders", holders)
+                    .isEqualTo(2 * holders > members ? 1 : 0);
         }
-        leader.settle();
-        assertThat(leader.raw().commitIndex()).isEqualTo(committed ? 1 : 0);
     }
 
     /** The leader is one of the majority only when its own disk has the entry. */
@@ -77,8 +73,7 @@ class RaftPaperLogTest {
         assertThat(leader.raw().commitIndex()).isEqualTo(1);
     }
 
-    /** §5.3: committing "also commits all preceding entries in the leader's log, including entries created by previous
-     * leaders". */
+    /** §5.3: a commit covers all entries before it, whichever leader has appended them. */
     @Test
     void whatWasThereBeforeIsCommittedWithIt() {
         TestNode leader = leader(3, 1, 2);
@@ -89,8 +84,7 @@ class RaftPaperLogTest {
         assertThat(leader.applied()).extracting(Entry::getTerm).containsExactly(1L, 2L, 3L);
     }
 
-    /** §5.3: "Once a follower learns that a log entry is committed, it applies the entry to its local state machine (in
-     * log order)". */
+    /** §5.3: a follower applies entries in order, once it hears that they are committed. */
     @Test
     void aFollowerAppliesWhatItsLeaderHasCommitted() {
         TestNode follower = node(3);
@@ -102,7 +96,7 @@ class RaftPaperLogTest {
         assertThat(follower.applied()).isEqualTo(entries(1, 1, 1));
     }
 
-    /** Figure 2: "set commitIndex = min(leaderCommit, index of last new entry)": what lies behind it was not compared. */
+    /** Figure 2: an append commits no entry after its own last one, since later entries were not compared. */
     @Test
     void aFollowerCommitsNoFurtherThanTheMessageReaches() {
         TestNode follower = node(3, 1, 1, 1, 1);
@@ -117,39 +111,43 @@ class RaftPaperLogTest {
                 .isEqualTo(2);
     }
 
-    /** §5.3: "If the follower does not find an entry in its log with the same index and term, then it refuses". */
-    @ParameterizedTest
-    @CsvSource({
-        "0, 0, false",
-        "1, 1, false",
-        "2, 2, false",
-        "3, 3, true", // nothing there
-        "2, 1, true", // another one there
-        "2, 3, true"
-    })
-    void anAppendBehindAnEntryThatIsNotThereIsRefused(long index, long term, boolean refused) {
-        TestNode follower = node(3, 1, 2);
-        follower.raw().step(append("n2", "n1", 3, after(index, term), 0));
-        Message response = single(follower.settle(), MessageType.MSG_APPEND_RESPONSE, "n2");
-        assertThat(response.getReject()).isEqualTo(refused);
-        assertThat(response.getIndex()).isEqualTo(index);
+    /** §5.3: a follower takes an append only after an entry that it has, with that very term. */
+    @Test
+    void anAppendBehindAnEntryThatIsNotThereIsRefused() {
+        long[] terms = {1, 1, 3, 4};
+        for (int index = 1; index <= terms.length + 2; index++) {
+            for (long term = 1; term <= 5; term++) {
+                TestNode follower = node(3, terms);
+                follower.raw().step(append("n2", "n1", 5, after(index, term), 0));
+                Message answer = single(follower.settle(), MessageType.MSG_APPEND_RESPONSE, "n2");
+                boolean isThere = index <= terms.length && terms[index - 1] == term;
+                assertThat(answer.getReject())
+                        .as("after entry %s of term %s", index, term)
+                        .isEqualTo(!isThere);
+                assertThat(answer.getIndex()).isEqualTo(index);
+            }
+        }
     }
 
-    /** Figure 2: "If an existing entry conflicts with a new one (same index but different terms), delete the existing
-     * entry and all that follow it. Append any new entries not already in the log". */
-    @ParameterizedTest
-    @CsvSource({
-        "2, 2, '3', '1 2 3'",
-        "1, 1, '3 4', '1 3 4'",
-        "0, 0, '1', '1 2'", // a late message takes nothing away
-        "0, 0, '3', '3'",
-        "1, 1, '2 3', '1 2 3'"
-    })
-    void aConflictingSuffixIsReplaced(long index, long term, String appended, String result) {
-        TestNode follower = node(3, 1, 2);
-        follower.raw().step(append("n2", "n1", 4, after(index, term), 0, terms(appended)));
-        follower.settle();
-        assertThat(follower.log().all()).extracting(Entry::getTerm).containsExactlyElementsOf(boxed(terms(result)));
+    /** Figure 2: a follower cuts its log at the first entry that differs from the leader's, and nowhere else. So a late append takes nothing. */
+    @Test
+    void aConflictingSuffixIsReplaced() {
+        long[] own = {1, 1, 2, 2, 2};
+        for (int shared = 0; shared <= own.length; shared++) {
+            long[] leaders = Arrays.copyOf(own, shared + 2);
+            Arrays.fill(leaders, shared, leaders.length, 3);
+            for (int previous = 0; previous <= shared; previous++) {
+                for (int last = previous; last <= leaders.length; last++) {
+                    TestNode follower = node(3, own);
+                    long[] place = after(previous, previous == 0 ? 0 : leaders[previous - 1]);
+                    follower.raw().step(append("n2", "n1", 3, place, 0, Arrays.copyOfRange(leaders, previous, last)));
+                    follower.settle();
+                    assertThat(follower.log().all())
+                            .as("%s entries are shared, and those after %s up to %s are sent", shared, previous, last)
+                            .isEqualTo(Messages.entries(1, last > shared ? Arrays.copyOf(leaders, last) : own));
+                }
+            }
+        }
     }
 
     /** What was compacted matches every leader's log. What is behind the message may not: it says nothing of that. */
@@ -170,10 +168,6 @@ class RaftPaperLogTest {
 
     private static long[] terms(String list) {
         return Arrays.stream(list.split(" ")).mapToLong(Long::parseLong).toArray();
-    }
-
-    private static List<Long> boxed(long[] terms) {
-        return Arrays.stream(terms).boxed().toList();
     }
 
     /** Figure 7: whatever the followers' logs look like, the leader makes them like its own. */
@@ -210,7 +204,7 @@ class RaftPaperLogTest {
         node.restart();
     }
 
-    /** §5.3: "the protocol can be optimized to reduce the number of rejected AppendEntries RPCs": one a term at most. */
+    /** §5.3: with hints, the search for the common entry costs at most one refusal for each term. */
     @Test
     void aLongDivergenceIsFoundInOneRoundForEachTerm() {
         Cluster cluster = Cluster.of(3, config -> config.preVote(false).checkQuorum(false));
@@ -233,7 +227,7 @@ class RaftPaperLogTest {
         assertThat(rejections[0]).isBetween(1, 3);
     }
 
-    /** §5.3: the leader "retries AppendEntries RPCs indefinitely ... until all followers eventually store all". */
+    /** §5.3: the leader never gives up on a follower that lacks entries. */
     @Test
     void whatWasLostIsSentAgain() {
         Cluster cluster = Cluster.of(3);
@@ -251,7 +245,7 @@ class RaftPaperLogTest {
 
     // -------------------------------------------------------------------------------------------------- 5.4 Safety
 
-    /** §5.4.1: "the voter denies its vote if its own log is more up-to-date than that of the candidate". */
+    /** §5.4.1: a candidate whose log is behind the voter's log gets no vote. */
     @ParameterizedTest
     @CsvSource({
         "2, 2, true", // the same
@@ -269,27 +263,28 @@ class RaftPaperLogTest {
         assertThat(voter.raw().term()).as("the term is adopted either way").isEqualTo(4);
     }
 
-    /** §5.4.2, figure 8: "Raft never commits log entries from previous terms by counting replicas". */
+    /** §5.4.2, figure 8: even copies on all members do not commit an entry of an earlier term. */
     @Test
     void entriesOfEarlierTermsAreNotCommittedByCounting() {
-        TestNode leader = leader(3, 1, 2);
+        TestNode leader = leader(5, 2, 2, 4, 7);
         leader.settle();
-        leader.raw().step(acknowledge("n2", "n1", 3, 2));
-        leader.raw().step(acknowledge("n3", "n1", 3, 2));
-        leader.settle();
-        assertThat(leader.raw().commitIndex()).as("on all three, yet of term 2").isZero();
-        leader.raw().step(acknowledge("n2", "n1", 3, 3));
-        leader.settle();
-        assertThat(leader.raw().commitIndex()).isEqualTo(3);
+        long own = leader.raw().lastIndex();
+        for (long index = 1; index <= own; index++) {
+            for (int follower = 2; follower <= 5; follower++) {
+                leader.raw().step(acknowledge("n" + follower, "n1", leader.raw().term(), index));
+            }
+            assertThat(leader.raw().commitIndex())
+                    .as("all have entry %s", index)
+                    .isEqualTo(index == own ? own : 0);
+        }
     }
 
     // ------------------------------------------------------------------------------ figure 2, Persistent state; §8
 
-    /** Figure 2: "(Updated on stable storage before responding to RPCs)". */
+    /** Figure 2: term, vote and entries are on the disk before an answer vouches for them. */
     @Test
     void nothingIsPromisedBeforeItIsDurable() {
-        TestNode node =
-                new TestNode("n1", THREE, config -> config.preVote(false).asyncStorageWrites(true));
+        TestNode node = new TestNode("n1", THREE, config -> config.preVote(false));
         node.raw().step(vote("n2", "n1", 1, 0, 0));
         List<Message> sent = new ArrayList<>();
         node.takeReady(sent);
@@ -310,8 +305,7 @@ class RaftPaperLogTest {
     /** A candidate's own vote is a promise like any other. */
     @Test
     void aCandidateCountsItsOwnVoteOnceItIsDurable() {
-        TestNode node = new TestNode(
-                "n1", List.of("n1"), config -> config.preVote(false).asyncStorageWrites(true));
+        TestNode node = new TestNode("n1", List.of("n1"), config -> config.preVote(false));
         node.raw().campaign();
         List<Message> sent = new ArrayList<>();
         node.takeReady(sent);
@@ -320,7 +314,7 @@ class RaftPaperLogTest {
         assertThat(node.raw().role()).isEqualTo(RaftRole.LEADER);
     }
 
-    /** §8: "a blank no-op entry into the log at the start of its term". */
+    /** §8: a leader begins its term with an entry that does nothing. */
     @Test
     void aNewLeaderAppendsAnEmptyEntryOfItsTerm() {
         TestNode leader = leader(3, 1, 2);

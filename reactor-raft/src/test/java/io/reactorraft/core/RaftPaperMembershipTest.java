@@ -43,7 +43,7 @@ class RaftPaperMembershipTest {
 
     // ------------------------------------------------------------------------------------- 6, joint consensus
 
-    /** §6: "Agreement (for elections ...) requires separate majorities from both the old and new configurations". */
+    /** §6: in a joint configuration, a candidate needs a majority of each side. */
     @ParameterizedTest
     @CsvSource({"n2 n3, CANDIDATE", "n4 n5, CANDIDATE", "n2 n4, LEADER", "n3 n5, LEADER"})
     void anElectionNeedsBothMajorities(String votes, RaftRole role) {
@@ -52,7 +52,7 @@ class RaftPaperMembershipTest {
         assertThat(node.raw().role()).isEqualTo(role);
     }
 
-    /** §6: "... (for ... entry commitment) requires separate majorities from both". */
+    /** §6: in a joint configuration, a commit needs a majority of each side. */
     @ParameterizedTest
     @CsvSource({"n2 n3, 1", "n4 n5, 1", "n2 n4, 2", "n3 n5, 2"})
     void aCommitNeedsBothMajorities(String holders, long commit) {
@@ -65,7 +65,7 @@ class RaftPaperMembershipTest {
         assertThat(leader.raw().commitIndex()).isEqualTo(commit);
     }
 
-    /** §6: "Log entries are replicated to all servers in both configurations". */
+    /** §6: the members of both sides are sent the entries. */
     @Test
     void bothConfigurationsGetTheEntries() {
         TestNode leader = joint("n1");
@@ -75,7 +75,7 @@ class RaftPaperMembershipTest {
                 .containsExactly("n2", "n3", "n4", "n5");
     }
 
-    /** §6: "Any server from either configuration may serve as leader". */
+    /** §6: a voter of either side can be elected. */
     @ParameterizedTest
     @CsvSource({"n2, n3 n4 n5", "n4, n1 n5 n2 n3"})
     void aServerOfEitherConfigurationMayLead(String id, String votes) {
@@ -100,7 +100,7 @@ class RaftPaperMembershipTest {
         assertThat(leader.members().getVotersList()).containsExactly("n1", "n2");
     }
 
-    /** §6: "Once C-old,new has been committed ... it is now safe for the leader to create a log entry describing C-new". */
+    /** §6: the leader ends the joint phase after the entry that began it is committed. */
     @Test
     void theJointConfigurationIsLeftByAnEntryOfItsOwn() {
         Cluster cluster = Cluster.of(3);
@@ -116,8 +116,7 @@ class RaftPaperMembershipTest {
                 .isEqualTo(3);
     }
 
-    /** §6: "the new servers join the cluster as non-voting members (the leader replicates log entries to them, but they
-     * are not considered for majorities)". */
+    /** §6: a new member can catch up as a learner, which is sent the log and counts for no majority. */
     @Test
     void aNewServerMayLearnBeforeItVotes() {
         Cluster cluster = Cluster.of(2);
@@ -134,8 +133,10 @@ class RaftPaperMembershipTest {
         assertThat(leader.commands()).isEmpty();
     }
 
-    /** §6: "the leader steps down (returns to follower state) once it has committed the C-new log entry"; before, "it
-     * replicates log entries but does not count itself in majorities". Here the runtime hands leadership over instead. */
+    /**
+     * §6: a leader that is being removed goes on replicating, and leaves itself out of the new side's majority. The paper has it
+     * step down after its removal. Here the runtime hands leadership over instead.
+     */
     @Test
     void aLeaderThatIsRemovedServesUntilThatIsCommitted() {
         Cluster cluster = Cluster.of(3);
@@ -161,8 +162,7 @@ class RaftPaperMembershipTest {
         assertThat(cluster.node(2).members().getVotersList()).containsExactly("n2", "n3");
     }
 
-    /** §6: "if a server receives a RequestVote RPC within the minimum election timeout of hearing from a current leader,
-     * it does not update its term or grant its vote". */
+    /** §6: a node that has just heard its leader gives a candidate neither its vote nor a new term. */
     @Test
     void aServerThatWasRemovedDoesNotDisturb() {
         Cluster cluster = Cluster.of(3, config -> config.preVote(false));
@@ -217,7 +217,7 @@ class RaftPaperMembershipTest {
         TestNode leader = cluster.elect(1);
         ConfChangeV2 change =
                 ConfChangeV2.newBuilder().addChanges(change(REMOVE_NODE, "n1")).build();
-        assertThat(leader.raw().objectionTo(change)).isEqualTo("removed all voters");
+        assertThat(leader.raw().objectionTo(change)).isEqualTo(ChangeObjection.NO_VOTER_LEFT);
         leader.raw().proposeConfChange(change);
         cluster.settle();
         assertThat(leader.members().getVotersList()).containsExactly("n1");
@@ -244,7 +244,7 @@ class RaftPaperMembershipTest {
         assertThat(cluster.node(2).commands()).containsExactly("a");
     }
 
-    /** Thesis §3.10: if it "does not complete after about an election timeout, the prior leader aborts the transfer". */
+    /** Thesis §3.10: a leader gives a transfer up after an election timeout. */
     @Test
     void aTransferThatFailsIsGivenUp() {
         Cluster cluster = Cluster.of(3);

@@ -29,7 +29,7 @@ class RaftPaperTest {
 
     // -------------------------------------------------------------------------------------------- 5.1 Raft basics
 
-    /** §5.1: "If one server's current term is smaller than the other's, then it updates its current term to the larger". */
+    /** §5.1: a node adopts any later term that it hears of. */
     @Test
     void aLargerTermIsAdopted() {
         TestNode node = node(3);
@@ -38,7 +38,7 @@ class RaftPaperTest {
         assertThat(node.raw().leaderId()).isEqualTo("n2");
     }
 
-    /** §5.1: "If a candidate or leader discovers that its term is out of date, it immediately reverts to follower state". */
+    /** §5.1: a later term makes a follower of a candidate, and of a leader. */
     @ParameterizedTest
     @EnumSource(
             value = MessageType.class,
@@ -65,7 +65,7 @@ class RaftPaperTest {
         assertThat(candidate.raw().role()).isEqualTo(campaigns ? RaftRole.CANDIDATE : RaftRole.FOLLOWER);
     }
 
-    /** §5.1: "If a server receives a request with a stale term number, it rejects the request". */
+    /** §5.1: a request of an earlier term is refused. */
     @Test
     void aRequestOfAStaleTermChangesNothingAndIsAnsweredWithTheTerm() {
         TestNode node = node(3, 1, 2, 3);
@@ -83,14 +83,14 @@ class RaftPaperTest {
 
     // ----------------------------------------------------------------------------------------- 5.2 Leader election
 
-    /** §5.2: "When servers start up, they begin as followers". */
+    /** §5.2: a node starts as a follower. */
     @Test
     void everybodyBeginsAsAFollower() {
         assertThat(node(3).raw().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(node(3, 1, 2).raw().role()).isEqualTo(RaftRole.FOLLOWER);
     }
 
-    /** §5.2: "Leaders send periodic heartbeats ... to all followers in order to maintain their authority". */
+    /** §5.2: regular heartbeats keep the followers from standing for election. */
     @Test
     void aLeaderSendsAHeartbeatToEverybodyInEveryInterval() {
         TestNode leader = leader(3);
@@ -118,8 +118,7 @@ class RaftPaperTest {
         }
     }
 
-    /** §5.2: "To begin an election, a follower increments its current term and transitions to candidate state. It then
-     * votes for itself and issues RequestVote RPCs in parallel to each of the other servers". */
+    /** §5.2: a candidate enters a new term, gives itself its vote, and asks all other voters at once. */
     @Test
     void aFollowerWhosePatienceEndsCampaigns() {
         TestNode node = node(3, 1, 1, 2);
@@ -136,7 +135,7 @@ class RaftPaperTest {
         });
     }
 
-    /** §5.2: "If a follower receives no communication over a period of time called the election timeout". */
+    /** §5.2: silence for an election timeout makes a follower stand. */
     @Test
     void aFollowerThatHearsItsLeaderDoesNotCampaign() {
         TestNode node = node(3);
@@ -148,7 +147,7 @@ class RaftPaperTest {
         assertThat(node.raw().term()).isEqualTo(1);
     }
 
-    /** Figure 2: "without receiving AppendEntries RPC from current leader or granting vote to candidate". */
+    /** Figure 2: the election timeout begins anew when a follower hears its leader, or gives its vote. */
     @Test
     void aVoteThatIsGrantedBeginsTheTimeoutAnewAndARefusedOneDoesNot() {
         for (boolean granted : new boolean[] {true, false}) {
@@ -165,7 +164,7 @@ class RaftPaperTest {
         }
     }
 
-    /** Figure 2: "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server". */
+    /** Figure 2: a new leader makes itself known to all members at once. */
     @Test
     void aLeaderIsHeardAsSoonAsItIsElected() {
         TestNode leader = leader(3);
@@ -174,7 +173,7 @@ class RaftPaperTest {
                 .containsExactly("n2", "n3");
     }
 
-    /** §5.2: "A candidate wins an election if it receives votes from a majority of the servers in the full cluster". */
+    /** §5.2: an election is won with the votes of more than half of all voters. */
     @ParameterizedTest
     @CsvSource({
         "1, 0, LEADER",
@@ -238,7 +237,7 @@ class RaftPaperTest {
         assertThat(node.raw().term()).isEqualTo(1);
     }
 
-    /** §5.2: "Each server will vote for at most one candidate in a given term, on a first-come-first-served basis". */
+    /** §5.2: a node has one vote in a term, which goes to the first fit candidate that asks. */
     @Test
     void aServerVotesOnceInATerm() {
         TestNode node = node(3);
@@ -259,21 +258,21 @@ class RaftPaperTest {
                 .isTrue();
     }
 
-    /** §5.2: "While waiting for votes, a candidate may receive an AppendEntries RPC from another server claiming to be
-     * leader. If the leader's term ... is at least as large ... [it] returns to follower state". */
-    @ParameterizedTest
-    @CsvSource({"1", "2"})
-    void aCandidateFollowsALeaderOfItsTerm(long term) {
-        TestNode node = node(3);
-        node.raw().campaign();
-        node.settle();
-        node.raw().step(append("n2", "n1", term, after(0, 0), 0, term));
-        assertThat(node.raw().role()).isEqualTo(RaftRole.FOLLOWER);
-        assertThat(node.raw().leaderId()).isEqualTo("n2");
-        assertThat(node.raw().lastIndex()).isEqualTo(1);
+    /** §5.2: a candidate follows a leader of its own term or of a later one, and no leader of an earlier term. */
+    @Test
+    void aCandidateFollowsALeaderOfItsTerm() {
+        for (long term = 1; term <= 7; term++) {
+            TestNode node = node(3, 3);
+            node.raw().campaign();
+            node.raw().step(append("n2", "n1", term, after(0, 0), 0));
+            assertThat(node.raw().status().softState())
+                    .as("a leader of term %s, and a candidate of term 4", term)
+                    .isEqualTo(
+                            term < 4 ? new SoftState("", RaftRole.CANDIDATE) : new SoftState("n2", RaftRole.FOLLOWER));
+        }
     }
 
-    /** §5.2: "election timeouts are chosen randomly from a fixed interval". */
+    /** §5.2: each election timeout is drawn at random, within fixed bounds. */
     @Test
     void electionTimeoutsAreRandomWithinOneToTwoTimesTheSetting() {
         Set<Integer> seen = new HashSet<>();
@@ -293,7 +292,7 @@ class RaftPaperTest {
                         IntStream.range(10, 20).boxed().toList());
     }
 
-    /** §5.2: "if many followers become candidates at the same time": each waits another random time. */
+    /** §5.2: after a split vote, each candidate waits for another random time. */
     @Test
     void aCandidateThatWinsNothingStartsANewElection() {
         TestNode node = node(3);

@@ -3,7 +3,6 @@ package io.reactorraft.core;
 import static io.reactorraft.core.Messages.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.ConfChangeType;
@@ -34,12 +33,10 @@ class RawNodeTest {
         log.append(entries(1, 1, 1, 1, 1));
         RawNode node = node(hardState(1, 3), 1);
         Ready ready = node.ready();
-        assertThat(ready.committedEntries()).isEqualTo(entries(2, 1, 1));
-        assertThat(ready.entries()).as("all is durable").isEmpty();
-        assertThat(ready.hardState()).as("nothing has changed").isNull();
+        assertThat(ready.committed()).isEqualTo(new ApplyBatch(2, 3, entries(2, 1, 1)));
+        assertThat(ready.write()).as("all is durable, and nothing has changed").isNull();
         assertThat(ready.softState()).isNull();
-        assertThat(ready.mustSync()).isFalse();
-        node.advance();
+        node.applied(3);
         assertThat(node.appliedIndex()).isEqualTo(3);
         assertThat(node.hasReady()).isFalse();
     }
@@ -93,13 +90,7 @@ class RawNodeTest {
 
     @Test
     void aLeaderLooksForItsQuorumAndBeatsAtItsOwnIntervals() {
-        RawNode node = node(HardState.getDefaultInstance(), 0);
-        node.campaign();
-        while (node.hasReady()) {
-            log.append(node.ready().entries());
-            node.advance();
-        }
-        assertThat(node.role()).isEqualTo(RaftRole.LEADER);
+        RawNode node = Cluster.of(1).elect(1).raw();
         assertThat(node.electionTicksLeft()).isEqualTo(CoreConfig.builder("n1").build().electionTicks);
         assertThat(node.heartbeatTicksLeft()).isEqualTo(CoreConfig.builder("n1").build().heartbeatTicks);
         node.tick();
@@ -131,50 +122,26 @@ class RawNodeTest {
     }
 
     @Test
-    void inPlainModeEveryReadyIsFollowedByAdvance() {
-        RawNode node = node(HardState.getDefaultInstance(), 0);
-        node.campaign();
-        node.ready();
-        assertThatThrownBy(node::ready)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("advance()");
-        node.advance();
-        assertThat(node.ready()).isNotNull();
-    }
-
-    @Test
     void aReadySaysWhatHasChangedAndOnlyThat() {
         TestNode node = new TestNode("n1", List.of("n1"), config -> config.preVote(false));
         node.raw().campaign();
         Ready candidate = node.takeReady(new ArrayList<>());
         assertThat(candidate.softState()).isEqualTo(new SoftState("", RaftRole.CANDIDATE));
-        assertThat(candidate.hardState())
-                .isEqualTo(HardState.newBuilder().setTerm(1).setVote("n1").build());
-        assertThat(candidate.mustSync()).as("a vote is a promise").isTrue();
+        assertThat(candidate.write())
+                .extracting(Write::hardState, Write::needsSync)
+                .containsExactly(HardState.newBuilder().setTerm(1).setVote("n1").build(), true);
+        node.doAppendWork(new ArrayList<>());
         Ready leader = node.takeReady(new ArrayList<>());
         assertThat(leader.softState()).isEqualTo(new SoftState("n1", RaftRole.LEADER));
-        assertThat(leader.entries()).hasSize(1);
-        assertThat(leader.mustSync()).isTrue();
+        assertThat(leader.write())
+                .extracting(Write::hardState, Write::needsSync)
+                .containsExactly(null, true);
+        node.doAppendWork(new ArrayList<>());
         Ready committed = node.takeReady(new ArrayList<>());
         assertThat(committed.softState()).isNull();
-        assertThat(committed.committedEntries()).hasSize(1);
-        assertThat(committed.mustSync()).isFalse();
+        assertThat(committed.committed()).extracting(ApplyBatch::last).isEqualTo(1L);
+        assertThat(committed.write()).extracting(Write::needsSync).isEqualTo(false);
         assertThat(node.raw().hasReady()).isFalse();
-    }
-
-    /** Plain mode: what is not in memory is applied later, and the caller is not kept busy meanwhile. */
-    @Test
-    void inPlainModeCommittedEntriesWaitUntilTheyAreInMemory() {
-        log.append(entries(1, 1, 1));
-        log.evictUpTo(2);
-        RawNode node = node(hardState(1, 2), 0);
-        assertThat(node.hasReady()).isTrue();
-        assertThat(node.ready().committedEntries()).isEmpty();
-        node.advance();
-        assertThat(node.hasReady()).isFalse();
-        log.evictUpTo(0);
-        node.tick();
-        assertThat(node.ready().committedEntries()).hasSize(2);
     }
 
     @Test

@@ -168,7 +168,7 @@ class ReadIndexTest {
         assertThat(leader.readStates()).isEmpty();
     }
 
-    /** §8: the leader "does not know which ... are committed" before an entry of its own term is. */
+    /** §8: a leader's commit index may lag until an entry of its own term is committed. */
     @Test
     void beforeTheFirstCommitOfItsTermALeaderMakesReadersWait() {
         Cluster cluster = Cluster.of(3, config -> config.preVote(false).checkQuorum(false));
@@ -189,7 +189,7 @@ class ReadIndexTest {
     /** A sole voter that restarts may know a commit index that lags: it must not answer from it (etcd-io/raft#105). */
     @Test
     void aSoleVoterThatRestartedDoesNotServeAStaleIndex() {
-        TestNode node = new TestNode("n1", List.of("n1"), config -> config.asyncStorageWrites(true));
+        TestNode node = new TestNode("n1", List.of("n1"), config -> config);
         node.log().append(Messages.entries(1, 1, 1, 1));
         node.log().hardState(HardState.newBuilder().setTerm(1).setCommit(1).build());
         node.restart();

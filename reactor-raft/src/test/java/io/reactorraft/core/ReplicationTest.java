@@ -126,12 +126,9 @@ class ReplicationTest {
     void zeroBytesMeanOneEntryAMessage() {
         TestNode leader = leader(config -> config.maxMessageBytes(0));
         leader.propose("a", "b", "c");
-        leader.settle();
-        leader.raw().step(acknowledge("n2", "n1", 1, 2));
-        List<Message> appends = appendsTo("n2", leader.settle());
-        assertThat(appends)
-                .allSatisfy(append -> assertThat(append.getEntriesCount()).isLessThanOrEqualTo(1));
-        assertThat(appends).extracting(Message::getEntriesCount).contains(1);
+        assertThat(appendsTo("n2", leader.settle()))
+                .extracting(Message::getEntriesCount)
+                .containsExactly(1, 1, 1);
     }
 
     @Test
@@ -223,7 +220,6 @@ class ReplicationTest {
     private static LogRead readFor(TestNode leader, Message message) {
         leader.raw().step(message);
         Ready ready = leader.raw().ready();
-        leader.raw().advance();
         assertThat(appendsTo("n3", ready.messages())).as("it waits for the log").isEmpty();
         assertThat(ready.logReads()).hasSize(1);
         return ready.logReads().get(0);
@@ -241,7 +237,6 @@ class ReplicationTest {
         leader.raw().step(heartbeatResponse("n3", "n1", 1));
         leader.propose("d");
         Ready meanwhile = leader.raw().ready();
-        leader.raw().advance();
         assertThat(meanwhile.logReads()).as("one is enough").isEmpty();
 
         leader.raw().logRead(read, leader.log().read(1, 4, 0));

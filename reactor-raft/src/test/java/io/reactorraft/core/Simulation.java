@@ -31,6 +31,7 @@ final class Simulation {
 
     private final long seed;
     private final SplittableRandom random;
+    private final boolean slowDisks;
     private final boolean membershipChanges;
     private final Map<String, TestNode> nodes = new LinkedHashMap<>();
     private final List<Message> network = new ArrayList<>();
@@ -43,8 +44,9 @@ final class Simulation {
     private int reads;
     private int readsAnswered;
 
-    Simulation(long seed, boolean async, boolean membershipChanges) {
+    Simulation(long seed, boolean slowDisks, boolean membershipChanges) {
         this.seed = seed;
+        this.slowDisks = slowDisks;
         this.random = new SplittableRandom(seed);
         this.membershipChanges = membershipChanges;
         boolean preVote = random.nextBoolean();
@@ -67,7 +69,6 @@ final class Simulation {
                                     .electionTicks(5)
                                     .preVote(preVote)
                                     .checkQuorum(checkQuorum)
-                                    .asyncStorageWrites(async)
                                     .maxMessageBytes(messageBytes)
                                     .maxCommittedBytes(committedBytes)
                                     .maxInflightMessages(inflight)));
@@ -174,13 +175,17 @@ final class Simulation {
         if (node.raw().hasReady()) {
             node.takeReady(network);
         }
+        if (!slowDisks) {
+            node.doAppendWork(network);
+            node.doApplyWork();
+        }
     }
 
     private void storageWork(TestNode node) {
         if (random.nextBoolean()) {
             node.doAppendWork(network);
         } else {
-            node.doApplyWork(network);
+            node.doApplyWork();
         }
     }
 
@@ -234,7 +239,7 @@ final class Simulation {
         }
     }
 
-    /** "At most one leader can be elected in a given term" (figure 3). */
+    /** Election Safety (figure 3): no term has two leaders. */
     private void checkElectionSafety(TestNode node) {
         if (node.raw().role() == RaftRole.LEADER) {
             String known = leaderOfTerm.putIfAbsent(node.raw().term(), node.id());
@@ -244,7 +249,7 @@ final class Simulation {
         }
     }
 
-    /** "If a server has applied a log entry at a given index, no other server will ever apply a different one" (figure 3). */
+    /** State Machine Safety (figure 3): all nodes apply the same entry at an index. */
     private void checkStateMachineSafety(TestNode node) {
         List<Entry> applied = node.applied();
         int from = Math.min(checkedUpTo.getOrDefault(node.id(), 0), applied.size());

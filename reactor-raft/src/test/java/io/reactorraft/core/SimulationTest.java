@@ -24,7 +24,7 @@ class SimulationTest {
     }
 
     @Test
-    void aFixedGroupWithAsynchronousDisksNeverDisagreesAndComesToRest() {
+    void aFixedGroupWithSlowDisksNeverDisagreesAndComesToRest() {
         assertThat(run(true, false)).isPositive();
     }
 
@@ -34,7 +34,7 @@ class SimulationTest {
     }
 
     @Test
-    void aGroupWhoseMembersChangeWithAsynchronousDisksNeverDisagreesAndComesToRest() {
+    void aGroupWhoseMembersChangeWithSlowDisksNeverDisagreesAndComesToRest() {
         assertThat(run(true, true)).isPositive();
     }
 
@@ -51,9 +51,9 @@ class SimulationTest {
     }
 
     /** How many entries were committed and reads answered in all. */
-    private static long run(boolean async, boolean membershipChanges) {
+    private static long run(boolean slowDisks, boolean membershipChanges) {
         return seeds().map(seed -> {
-                    Simulation simulation = new Simulation(seed, async, membershipChanges);
+                    Simulation simulation = new Simulation(seed, slowDisks, membershipChanges);
                     try {
                         simulation.run(STEPS);
                         simulation.healAndAgree();

@@ -35,11 +35,8 @@ class SlowLeaderDiskTest {
                 .addLearners("n4")
                 .build();
         // Without pre-vote and check-quorum, only the logs and the quorums decide an election.
-        ALL.forEach(id -> cluster.replace(new TestNode(
-                id,
-                members,
-                1,
-                config -> config.asyncStorageWrites(true).preVote(false).checkQuorum(false))));
+        ALL.forEach(id -> cluster.replace(
+                new TestNode(id, members, 1, config -> config.preVote(false).checkQuorum(false))));
         leader = cluster.elect(3);
 
         leader.raw()

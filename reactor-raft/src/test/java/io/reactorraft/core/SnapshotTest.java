@@ -32,8 +32,8 @@ class SnapshotTest {
     private static final ConfState MEMBERS =
             ConfState.newBuilder().addAllVoters(PaperNodes.THREE).build();
 
-    private static TestNode follower(boolean async, long... terms) {
-        TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config.asyncStorageWrites(async));
+    private static TestNode follower(long... terms) {
+        TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config);
         node.log().append(entries(1, terms));
         node.log().hardState(HardState.newBuilder().setTerm(3).setCommit(1).build());
         node.restart();
@@ -55,10 +55,9 @@ class SnapshotTest {
         return Objects.requireNonNull(leader.raw().status().progress().get(id), id);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFollowerThatFellBehindTheLogGetsASnapshotAndWhatFollows(boolean async) {
-        Cluster cluster = Cluster.of(3, config -> config.asyncStorageWrites(async));
+    @Test
+    void aFollowerThatFellBehindTheLogGetsASnapshotAndWhatFollows() {
+        Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(1);
         cluster.isolate(cluster.node(3));
         leader.propose("a", "b");
@@ -75,10 +74,9 @@ class SnapshotTest {
         assertThat(progress(leader, "n3").state()).isEqualTo(ProgressState.REPLICATE);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSnapshotReplacesTheLogAndTheConfiguration(boolean async) {
-        TestNode node = follower(async, 1, 1, 1);
+    @Test
+    void aSnapshotReplacesTheLogAndTheConfiguration() {
+        TestNode node = follower(1, 1, 1);
         ConfState others = ConfState.newBuilder()
                 .addVoters("n1")
                 .addVoters("n4")
@@ -99,7 +97,7 @@ class SnapshotTest {
     /** S01 and S09 of the usual faults. */
     @Test
     void anObsoleteSnapshotIsAnsweredWithWhatIsCommitted() {
-        TestNode node = follower(false, 1, 1, 1);
+        TestNode node = follower(1, 1, 1);
         node.raw().step(append("n2", "n1", 3, after(3, 1), 2));
         node.settle();
         node.raw().step(snapshot("n2", "n1", 3, snapshotAt(2, 1, MEMBERS)));
@@ -108,10 +106,10 @@ class SnapshotTest {
         assertThat(node.raw().lastIndex()).as("nothing is lost").isEqualTo(3);
     }
 
-    /** Figure 13, step 6, and S02 of the usual faults: "retain log entries following it and reply". */
+    /** Figure 13, step 6, and S02 of the usual faults: the entries after a matching snapshot stay. */
     @Test
     void aSnapshotOfWhatIsInTheLogOnlyMovesTheCommitIndex() {
-        TestNode node = follower(false, 1, 1, 1, 1);
+        TestNode node = follower(1, 1, 1, 1);
         node.raw().step(snapshot("n2", "n1", 3, snapshotAt(3, 1, MEMBERS)));
         assertThat(single(node.settle(), MessageType.MSG_APPEND_RESPONSE, "n2").getIndex())
                 .isEqualTo(3);
@@ -122,7 +120,7 @@ class SnapshotTest {
 
     @Test
     void aSnapshotThatDoesNotKnowThisNodeOrContradictsItselfIsNotInstalled() {
-        TestNode node = follower(false, 1);
+        TestNode node = follower(1);
         ConfState without = ConfState.newBuilder().addVoters("n2").build();
         node.raw().step(snapshot("n2", "n1", 3, snapshotAt(9, 2, without)));
         assertThat(single(node.settle(), MessageType.MSG_APPEND_RESPONSE, "n2").getIndex())
@@ -136,7 +134,7 @@ class SnapshotTest {
     /** S07 of the usual faults. */
     @Test
     void whoHasASnapshotToInstallDoesNotCampaign() {
-        TestNode node = follower(true, 1);
+        TestNode node = follower(1);
         node.raw().step(snapshot("n2", "n1", 3, snapshotAt(9, 2, MEMBERS)));
         List<Message> sent = new ArrayList<>();
         node.takeReady(sent);
@@ -151,14 +149,15 @@ class SnapshotTest {
     /** S06 of the usual faults. */
     @Test
     void nothingIsAppliedBesideASnapshot() {
-        TestNode node = follower(true, 1, 1, 1);
+        TestNode node = follower(1, 1, 1);
         node.raw().step(append("n2", "n1", 3, after(3, 1), 3));
         node.raw().step(snapshot("n2", "n1", 3, snapshotAt(9, 2, MEMBERS)));
         node.raw().step(append("n2", "n1", 3, after(9, 2), 10, 3));
         Ready ready = node.takeReady(new ArrayList<>());
-        assertThat(ready.snapshot()).isNotNull();
-        assertThat(ready.committedEntries()).isEmpty();
-        assertThat(ready.entries()).hasSize(1);
+        Write write = Objects.requireNonNull(ready.write());
+        assertThat(write.snapshot()).isNotNull();
+        assertThat(write.entries()).hasSize(1);
+        assertThat(ready.committed()).isNull();
         node.settle();
         assertThat(node.raw().appliedIndex()).isEqualTo(10);
     }
@@ -268,7 +267,6 @@ class SnapshotTest {
         leader.raw().step(Messages.reject("n3", "n1", 2, 3, 0));
         assertThat(only(leader.raw().ready().messages(), MessageType.MSG_SNAPSHOT))
                 .isEmpty();
-        leader.raw().advance();
         assertThat(leader.raw().wantsSnapshot()).isTrue();
         assertThat(leader.raw().wantsSnapshot()).as("said once").isFalse();
         leader.log().offer(snapshot);

@@ -12,6 +12,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.UnaryOperator;
 
@@ -25,9 +26,8 @@ final class TestNode {
 
     private final String id;
     private final UnaryOperator<CoreConfig.Builder> options;
-    private final boolean async;
-    private final Queue<Message> appendWork = new ArrayDeque<>();
-    private final Queue<Message> applyWork = new ArrayDeque<>();
+    private final Queue<Write> appendWork = new ArrayDeque<>();
+    private final Queue<ApplyBatch> applyWork = new ArrayDeque<>();
     private final List<ReadState> readStates = new ArrayList<>();
     private final List<SoftState> softStates = new ArrayList<>();
     private ConfState members;
@@ -47,7 +47,6 @@ final class TestNode {
         this.options = options;
         this.members = members;
         CoreConfig config = config();
-        this.async = config.asyncStorageWrites;
         if (start > 0) {
             install(MemoryLog.snapshotAt(start, 1, members));
         }
@@ -141,7 +140,7 @@ final class TestNode {
                 takeReady(out);
             }
             doAppendWork(out);
-            doApplyWork(out);
+            doApplyWork();
         }
         return out;
     }
@@ -150,34 +149,16 @@ final class TestNode {
         return !appendWork.isEmpty() || !applyWork.isEmpty();
     }
 
-    /** Takes one Ready: in plain mode all of it is done here, else the storage work waits. */
+    /** Takes one Ready. Its storage work waits. */
     Ready takeReady(List<Message> out) {
         Ready ready = raw.ready();
         readStates.addAll(ready.readStates());
         if (ready.softState() != null) {
             softStates.add(ready.softState());
         }
-        if (async) {
-            for (Message message : ready.messages()) {
-                switch (message.getTo()) {
-                    case RawNode.APPEND_THREAD -> appendWork.add(message);
-                    case RawNode.APPLY_THREAD -> applyWork.add(message);
-                    default -> out.add(message);
-                }
-            }
-        } else {
-            SnapshotMetadata snapshot = ready.snapshot();
-            if (snapshot != null) {
-                install(snapshot);
-            }
-            if (ready.hardState() != null) {
-                log.hardState(ready.hardState());
-            }
-            log.append(ready.entries());
-            out.addAll(ready.messages());
-            apply(ready.committedEntries());
-            raw.advance();
-        }
+        out.addAll(ready.messages());
+        Optional.ofNullable(ready.write()).ifPresent(appendWork::add);
+        Optional.ofNullable(ready.committed()).ifPresent(applyWork::add);
         for (LogRead read : ready.logReads()) {
             boolean compacted = read.from() < log.firstIndex();
             raw.logRead(read, compacted ? List.of() : log.read(read.from(), read.to(), read.maxBytes()));
@@ -190,42 +171,31 @@ final class TestNode {
 
     /** Does the oldest work of the log's thread, if there is any; its responses reach this node at once. */
     void doAppendWork(List<Message> out) {
-        Message work = appendWork.poll();
-        if (work == null) {
+        Write write = appendWork.poll();
+        if (write == null) {
             return;
         }
-        if (work.hasSnapshot()) {
-            install(work.getSnapshot());
-        }
-        if (work.getTerm() != 0) {
-            log.hardState(HardState.newBuilder()
-                    .setTerm(work.getTerm())
-                    .setVote(work.getVote())
-                    .setCommit(work.getCommit())
-                    .build());
-        }
-        log.append(work.getEntriesList());
-        respond(work, out);
-    }
-
-    void doApplyWork(List<Message> out) {
-        Message work = applyWork.poll();
-        if (work == null) {
-            return;
-        }
-        apply(work.getEntriesCount() > 0 ? work.getEntriesList() : log.read(work.getIndex(), work.getCommit() + 1, 0));
-        respond(work, out);
-    }
-
-    private void respond(Message work, List<Message> out) {
-        for (Message response : work.getResponsesList()) {
-            if (response.getTo().equals(id)) {
-                if (raw.step(response) != StepOutcome.TAKEN) {
-                    throw new AssertionError(id + " does not take its own storage's response " + response);
-                }
-            } else {
-                out.add(response);
+        Optional.ofNullable(write.snapshot()).ifPresent(this::install);
+        Optional.ofNullable(write.hardState()).ifPresent(log::hardState);
+        log.append(write.entries());
+        for (Message message : write.releases()) {
+            if (!message.getTo().equals(id)) {
+                out.add(message);
+            } else if (raw.step(message) != StepOutcome.TAKEN) {
+                throw new AssertionError(id + " does not take what its own disk has released: " + message);
             }
+        }
+        raw.written(write.number());
+    }
+
+    void doApplyWork() {
+        ApplyBatch work = applyWork.poll();
+        if (work == null) {
+            return;
+        }
+        apply(work.entries().isEmpty() ? log.read(work.first(), work.last() + 1, 0) : work.entries());
+        if (raw.applied(work.last()) != StepOutcome.TAKEN) {
+            throw new AssertionError(id + " does not know that it has handed out " + work);
         }
     }
 
@@ -251,10 +221,7 @@ final class TestNode {
 
     /** A change that cannot be read does nothing, as in a node. */
     ConfState applyConfChange(Entry committed) {
-        try {
-            return raw.applyConfChange(committed.getIndex(), ConfChanges.decode(committed));
-        } catch (InvalidChangeException malformed) {
-            return raw.status().confState();
-        }
+        ConfChangeV2 change = SeatChange.read(committed);
+        return change == null ? raw.status().confState() : raw.applyConfChange(committed.getIndex(), change);
     }
 }

@@ -215,7 +215,7 @@ public final class ThreadScenes {
                 return null;
             }
         };
-        CoreConfig config = CoreConfig.builder("n1").seed(1).asyncStorageWrites(true).build();
+        CoreConfig config = CoreConfig.builder("n1").seed(1).build();
         return new RawNode(config, empty, HardState.getDefaultInstance(), ConfState.newBuilder().addVoters("n1").build(), 0);
     }
 

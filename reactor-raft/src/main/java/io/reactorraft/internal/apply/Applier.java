@@ -3,6 +3,7 @@ package io.reactorraft.internal.apply;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Alarm;
 import io.reactorraft.RaftException;
+import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.state.AppliedView;
@@ -12,7 +13,6 @@ import io.reactorraft.internal.threads.NodeCrew;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.internal.threads.TaskWatchdog;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.spi.Metric;
@@ -28,7 +28,7 @@ import reactor.core.publisher.Sinks;
  * Applies committed entries to the state machine, in order, on the node's apply thread, and answers reads of the state.
  *
  * <pre>
- *   loop ─ apply(MSG_STORAGE_APPLY) ─▶ [ entries, or a range read from the log ] ─▶ state machine ─▶ ApplyListener.applied
+ *   loop ─ apply(ApplyBatch) ─────────▶ [ entries, or a range read from the log ] ─▶ state machine ─▶ ApplyListener.applied
  *   loop ─ answer(ReadBatch) ────────▶ held until its index is applied ──────────▶ PendingRead.answer
  * </pre>
  *
@@ -93,8 +93,8 @@ public final class Applier<C, R> {
         skipping.begin();
     }
 
-    /** Applies committed entries: those of the message or, if it has none, the range index..commit of the log. */
-    public void apply(Message work) {
+    /** Applies committed entries, and reads them from the log if they are not in memory. */
+    public void apply(ApplyBatch work) {
         queue.post(() -> {
             if (!hasEnded()) {
                 jobs.add(new ApplierJob(work, false));
@@ -220,7 +220,7 @@ public final class Applier<C, R> {
 
     private void report(ApplierJob job, List<Entry> changes) {
         if (!job.isRepeated) {
-            listener().applied(job.work, changes, view.roster());
+            listener().applied(job.work.last(), changes, view.roster());
         }
     }
 
@@ -229,8 +229,8 @@ public final class Applier<C, R> {
     }
 
     private void readRange(ApplierJob job) {
-        long from = Math.max(job.work.getIndex(), state.index() + 1);
-        stages.await(ApplierStage.READING, read(node, from, job.work.getCommit()), entries -> {
+        long from = Math.max(job.work.first(), state.index() + 1);
+        stages.await(ApplierStage.READING, read(node, from, job.work.last()), entries -> {
             if (entries.isEmpty()) {
                 fail(new IllegalStateException(
                         "the log holds no entry " + (state.index() + 1) + ", which is committed"));

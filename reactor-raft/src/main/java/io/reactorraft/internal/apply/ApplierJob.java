@@ -1,13 +1,13 @@
 package io.reactorraft.internal.apply;
 
+import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.Message;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Committed entries that the {@link Applier} was given, and how many of them are applied. Apply thread. */
 final class ApplierJob {
-    final Message work;
+    final ApplyBatch work;
 
     /** Whether they were applied before, and the core has heard of it. */
     final boolean isRepeated;
@@ -18,16 +18,15 @@ final class ApplierJob {
     private List<Entry> entries;
     private int next;
 
-    ApplierJob(Message work, boolean isRepeated) {
+    ApplierJob(ApplyBatch work, boolean isRepeated) {
         this.work = work;
         this.isRepeated = isRepeated;
-        this.entries = work.getEntriesList();
+        this.entries = work.entries();
     }
 
     /** The entries from {@code first} to {@code last}, which are to be read from the log and applied again. */
     static ApplierJob again(long first, long last) {
-        return new ApplierJob(
-                Message.newBuilder().setIndex(first).setCommit(last).build(), true);
+        return new ApplierJob(new ApplyBatch(first, last, List.of()), true);
     }
 
     boolean hasNext() {
@@ -44,7 +43,7 @@ final class ApplierJob {
 
     /** Whether more of its entries have to be read from the log. */
     boolean readsOn(long appliedIndex) {
-        return work.getEntriesCount() == 0 && appliedIndex < work.getCommit();
+        return work.entries().isEmpty() && appliedIndex < work.last();
     }
 
     /** The next entries, as the log has them. */

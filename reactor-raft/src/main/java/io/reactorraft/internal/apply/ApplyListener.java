@@ -1,7 +1,6 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.Roster;
 import java.util.List;
@@ -11,12 +10,12 @@ import reactor.core.publisher.Mono;
 public interface ApplyListener {
 
     /**
-     * All entries of this work are applied.
+     * The committed entries that the core has handed out up to this index are applied.
      *
      * @param changes those that change the configuration, in order
      * @param roster the members that follow from them
      */
-    void applied(Message work, List<Entry> changes, Roster roster);
+    void applied(long lastIndex, List<Entry> changes, Roster roster);
 
     /** The applier has halted after these changes of the configuration, and no further change stands up to this index. */
     void halted(List<Entry> changes, Roster roster, long index);

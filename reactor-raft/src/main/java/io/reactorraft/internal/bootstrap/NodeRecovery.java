@@ -266,7 +266,6 @@ public final class NodeRecovery {
                 .maxUncommittedBytes(Math.min(config.maxPendingBytes(), Long.MAX_VALUE / 2) * 2)
                 .maxInflightMessages(config.maxInflightMessages())
                 .maxInflightBytes(config.maxInflightBytes())
-                .asyncStorageWrites(true)
                 .leases(config.leaseReads())
                 .mayHavePromised(services.log().view(group).lastIndex() > Genesis.INDEX)
                 .proposalForwarding(

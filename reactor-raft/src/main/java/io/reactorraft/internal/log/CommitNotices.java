@@ -53,7 +53,7 @@ final class CommitNotices {
                 && next.getVote().equals(written.getVote())
                 && written.getCommit() >= configuredAt;
         if (onlyCommits && piece.responses().stream().allMatch(each -> isRepeated(each, nowNanos))) {
-            notice = new LogPiece(null, next, List.of(), List.of());
+            notice = new LogPiece(null, next, List.of(), List.of()).completing(piece.lastWrite());
             return true;
         }
         for (Message response : piece.responses()) {

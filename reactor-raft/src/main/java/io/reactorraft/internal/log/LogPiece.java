@@ -1,5 +1,6 @@
 package io.reactorraft.internal.log;
 
+import io.reactorraft.core.Write;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.Message;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +17,15 @@ import org.jspecify.annotations.Nullable;
  * durable. Loop only.
  */
 final class LogPiece {
+
+    /** A stalled disk gathers an answer for each heartbeat of the leader. Beyond so many responses, only the latest of each kind stay. */
+    static final int MAX_RESPONSES = 1024;
+
     private @Nullable SnapshotMetadata snapshot;
     private HardState hardState;
     private List<Entry> entries;
     private List<Message> responses;
+    private long lastWrite;
     private boolean own;
 
     LogPiece(@Nullable SnapshotMetadata snapshot, HardState hardState, List<Entry> entries, List<Message> responses) {
@@ -28,17 +35,20 @@ final class LogPiece {
         this.responses = responses;
     }
 
-    /** Reads it from the core's message to the log. */
-    static LogPiece of(Message work) {
-        HardState state = work.getTerm() == 0 && work.getCommit() == 0
-                ? HardState.getDefaultInstance()
-                : HardState.newBuilder()
-                        .setTerm(work.getTerm())
-                        .setVote(work.getVote())
-                        .setCommit(work.getCommit())
-                        .build();
-        return new LogPiece(
-                work.hasSnapshot() ? work.getSnapshot() : null, state, work.getEntriesList(), work.getResponsesList());
+    static LogPiece of(Write write) {
+        HardState state = Objects.requireNonNullElse(write.hardState(), HardState.getDefaultInstance());
+        return new LogPiece(write.snapshot(), state, write.entries(), write.releases()).completing(write.number());
+    }
+
+    /** Once this piece is durable, so are the core's writes up to this number. */
+    LogPiece completing(long write) {
+        lastWrite = Math.max(lastWrite, write);
+        return this;
+    }
+
+    /** The number of the last write of the core that this piece completes, or 0. */
+    long lastWrite() {
+        return lastWrite;
     }
 
     @Nullable
@@ -85,8 +95,7 @@ final class LogPiece {
     }
 
     /**
-     * Adds the next piece. Its entries replace those at their indexes and all after: "delete the existing entry and
-     * all that follow it" (figure 2). A snapshot replaces all entries.
+     * Adds the next piece. Its entries replace those at their indexes and all after them. A snapshot replaces all entries.
      */
     void add(LogPiece next) {
         if (!own) {
@@ -106,6 +115,10 @@ final class LogPiece {
         }
         entries.addAll(next.entries);
         responses.addAll(next.responses);
+        if (responses.size() > MAX_RESPONSES) {
+            keepLatestResponses();
+        }
+        completing(next.lastWrite);
         if (next.hasHardState()) {
             hardState = next.hardState;
         }
@@ -115,7 +128,7 @@ final class LogPiece {
     void keepLatestResponses() {
         Map<List<Object>, Message> latest = new LinkedHashMap<>();
         for (Message response : responses) {
-            List<Object> key = List.of(response.getType(), response.getTo(), response.hasSnapshot());
+            List<Object> key = List.of(response.getType(), response.getTo());
             latest.remove(key);
             latest.put(key, response);
         }

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.log;
 
+import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.loop.RunLoop;
@@ -71,9 +72,9 @@ public final class LogQueue {
                 log.hardState(groupId), handedTo, node.config().heartbeatInterval());
     }
 
-    /** Makes the work's snapshot, entries and HardState durable, in this order, and sends its responses after that. */
-    public void append(Message work) {
-        LogPiece piece = LogPiece.of(work);
+    /** Makes the write's snapshot, entries and HardState durable, in this order, and sends its responses after that. */
+    public void append(Write write) {
+        LogPiece piece = LogPiece.of(write);
         if (refused.isEmpty() && notices.mayWait(piece, node.nanoTime())) {
             return;
         }
@@ -170,7 +171,7 @@ public final class LogQueue {
             if (snapshot != null) {
                 installed(snapshot);
             }
-            respond(piece.responses());
+            respond(piece);
             loop.post(core -> written(begun));
         });
     }
@@ -226,7 +227,7 @@ public final class LogQueue {
                             }
                         },
                         () -> {
-                            respond(vote.responses());
+                            respond(vote);
                             loop.post(core -> {
                                 answered();
                                 refused.voted(vote);
@@ -234,8 +235,10 @@ public final class LogQueue {
                         });
     }
 
-    /** The work is durable: sends its responses. On the log's thread. */
-    private void respond(List<Message> responses) {
+    /** The piece is durable: sends its responses, and tells the core. On the log's thread. */
+    private void respond(LogPiece piece) {
+        List<Message> responses = piece.responses();
+        long lastWrite = piece.lastWrite();
         String id = node.settings().id();
         for (Message response : responses) {
             if (!response.getTo().equals(id) && maySend.test(response)) {
@@ -248,6 +251,7 @@ public final class LogQueue {
                     core.step(response);
                 }
             }
+            core.written(lastWrite);
         });
     }
 

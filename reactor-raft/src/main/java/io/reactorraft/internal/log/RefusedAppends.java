@@ -124,7 +124,7 @@ final class RefusedAppends {
                 : partial;
     }
 
-    /** Only the last part has the responses. */
+    /** Only the last part has the responses, and completes the core's writes. */
     private List<LogPiece> split() {
         List<LogPiece> parts = new ArrayList<>();
         SnapshotMetadata snapshot = held.snapshot();
@@ -146,7 +146,7 @@ final class RefusedAppends {
             part.add(entry);
             bytes += entry.getData().size();
         }
-        parts.add(new LogPiece(snapshot, held.hardState(), part, held.responses()));
+        parts.add(new LogPiece(snapshot, held.hardState(), part, held.responses()).completing(held.lastWrite()));
         return parts;
     }
 }

@@ -1,11 +1,11 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.core.StepOutcome;
 import io.reactorraft.internal.apply.ApplyListener;
 import io.reactorraft.internal.directory.Configurations;
 import io.reactorraft.internal.loop.Inbox;
 import io.reactorraft.internal.read.LeaseKeeping;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.Roster;
 import java.util.List;
@@ -28,7 +28,7 @@ final class AppliedWork implements ApplyListener {
     }
 
     @Override
-    public void applied(Message work, List<Entry> changes, Roster roster) {
+    public void applied(long lastIndex, List<Entry> changes, Roster roster) {
         long awaitedBefore = awaitedIndex;
         awaitedIndex = parts.applier().machines().awaitedIndex();
         boolean isAwaited = awaitedIndex != awaitedBefore;
@@ -36,7 +36,10 @@ final class AppliedWork implements ApplyListener {
             if (isAwaited) {
                 messages.releaseCommits(core);
             }
-            work.getResponsesList().forEach(core::step);
+            if (core.applied(lastIndex) != StepOutcome.TAKEN) {
+                throw new IllegalStateException(
+                        "the applier reports entries up to " + lastIndex + ", which the core has not handed out");
+            }
         });
         parts.snapshots().consider();
     }

@@ -1,8 +1,9 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.core.LogRead;
-import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
+import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.log.LogQueue;
@@ -10,6 +11,7 @@ import io.reactorraft.internal.read.PendingReads;
 import io.reactorraft.internal.snapshot.SnapshotTaker;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import io.reactorraft.proto.SnapshotMetadata;
 import java.util.List;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -20,15 +22,14 @@ import reactor.core.publisher.BaseSubscriber;
  * <pre>
  *   Ready ─┬─ to peers ───────────▶ Transport.send
  *          ├─ snapshots to peers ──▶ SnapshotTransfers
- *          ├─ to the append thread ▶ LogQueue ─▶ LogStore ─ durable ─▶ responses: to peers, and back to the core
- *          ├─ to the apply thread ─▶ Applier ──────── applied ───────▶ response back to the core
+ *          ├─ the write ───────────▶ LogQueue ─▶ LogStore ─ durable ─▶ its messages leave, and the core hears of it
+ *          ├─ committed entries ───▶ Applier ──────── applied ───────▶ the core hears of it
  *          ├─ confirmed reads ─────▶ PendingReads ─▶ Applier
  *          └─ log reads ───────────▶ LogStore.read ──────────────────▶ back to the core
  * </pre>
  *
- * <p>Nothing here waits. A message that promises something durable is not among those to peers, but among the responses of the
- * append that makes it durable. It leaves when that append is done, never before (figure 2: "updated on stable storage before
- * responding to RPCs").
+ * <p>Nothing here waits. A message that vouches for the disk is not among those to peers. The write that makes it true releases it, once
+ * that write is durable and never before (figure 2).
  */
 final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final NodeContext node;
@@ -58,24 +59,26 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
             messages.answered();
             ready.readStates().forEach(reads::confirmed);
         }
-        for (Message message : ready.messages()) {
-            switch (message.getTo()) {
-                case RawNode.APPEND_THREAD -> append(message);
-                case RawNode.APPLY_THREAD -> applier.apply(message);
-                default -> send(message);
-            }
+        ready.messages().forEach(this::send);
+        Write write = ready.write();
+        if (write != null) {
+            append(write);
+        }
+        ApplyBatch committed = ready.committed();
+        if (committed != null) {
+            applier.apply(committed);
         }
         ready.logReads().forEach(this::readLog);
         request(1);
     }
 
-    private void append(Message work) {
-        if (work.hasSnapshot()) { // a leader's, which takes the place of the log and of the state
-            applier.overtake(
-                    work.getSnapshot().getIndex()); // before the log loses what the applier may be about to read
+    private void append(Write write) {
+        SnapshotMetadata snapshot = write.snapshot();
+        if (snapshot != null) { // a leader's, which takes the place of the log and of the state
+            applier.overtake(snapshot.getIndex()); // before the log loses what the applier may be about to read
             snapshots.giveUp();
         }
-        log.append(work);
+        log.append(write);
     }
 
     private void send(Message message) {

@@ -2,11 +2,13 @@ package io.reactorraft.benchmarks;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.benchmarks.load.BenchmarkException;
+import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.core.CoreConfig;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
 import io.reactorraft.core.StepOutcome;
+import io.reactorraft.core.Write;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
@@ -33,10 +35,7 @@ final class CoreTrio {
         List<Entry> before = MeasuredLog.entriesBefore(entriesBefore);
         for (String id : IDS) {
             MeasuredLog log = new MeasuredLog(before);
-            CoreConfig config = CoreConfig.builder(id)
-                    .asyncStorageWrites(true)
-                    .preVote(false)
-                    .build();
+            CoreConfig config = CoreConfig.builder(id).preVote(false).build();
             cores.add(new Core(new RawNode(config, log, state, members, entriesBefore), log));
         }
         leader().campaign();
@@ -83,26 +82,24 @@ final class CoreTrio {
     }
 
     private void carryOut(Core core, Ready ready) {
-        for (Message message : ready.messages()) {
-            switch (message.getTo()) {
-                case RawNode.APPEND_THREAD -> {
-                    core.log.append(message.getEntriesList());
-                    respond(core, message);
-                }
-                case RawNode.APPLY_THREAD -> respond(core, message);
-                default -> network.add(message);
-            }
+        network.addAll(ready.messages());
+        Write write = ready.write();
+        if (write != null) {
+            core.log.append(write.entries());
+            write.releases().forEach(message -> release(core, message));
+            core.node.written(write.number());
+        }
+        ApplyBatch committed = ready.committed();
+        if (committed != null) {
+            core.node.applied(committed.last());
         }
     }
 
-    private void respond(Core core, Message work) {
-        String self = IDS.get(cores.indexOf(core));
-        for (Message response : work.getResponsesList()) {
-            if (response.getTo().equals(self)) {
-                core.node.step(response);
-            } else {
-                network.add(response);
-            }
+    private void release(Core core, Message message) {
+        if (message.getTo().equals(message.getFrom())) {
+            core.node.step(message);
+        } else {
+            network.add(message);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.core;
 
+import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.core.Status.ProgressState;
 import io.reactorraft.proto.ConfChangeSingle;
 import io.reactorraft.proto.ConfChangeV2;
@@ -10,7 +11,6 @@ import io.reactorraft.proto.MessageType;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,40 +19,39 @@ import org.jspecify.annotations.Nullable;
  * The calls of this class come into the core by a patch, so the core itself has none. For one run, on one thread.
  */
 public final class StepTrace {
-    private static final IdentityHashMap<NodeState, Traced> CORES = new IdentityHashMap<>();
+    private static final IdentityHashMap<NodeState, RaftCore> CORES = new IdentityHashMap<>();
     private static Consumer<String> lines = line -> {};
-
-    private record Traced(RaftCore core, LongSupplier pendingConfIndex) {}
 
     /** Sends the trace here. */
     public static void to(Consumer<String> listener) {
         lines = listener;
     }
 
-    static void begin(RaftCore core, CoreConfig config, LongSupplier pendingConfIndex) {
+    static void begin(RaftCore core) {
+        CoreConfig config = core.context.config();
         if (CORES.isEmpty()) {
             lines.accept("{\"tag\":\"config\",\"config\":{\"MaxInflightMsgs\":" + config.maxInflightMessages
                     + ",\"DisableConfChangeValidation\":"
                     + !ReferenceOptions.of(config).validatesChanges() + "}}");
         }
-        CORES.put(core.node, new Traced(core, pendingConfIndex));
-        write("InitState", core.node, "[[],[]]", "");
-    }
-
-    private static Traced traced(NodeState node) {
-        Traced traced = CORES.get(node);
-        if (traced == null) {
-            throw new AssertionError("no trace of " + node.id());
-        }
-        return traced;
+        CORES.put(core.context.node(), core);
+        write("InitState", core.context.node(), "[[],[]]", "");
     }
 
     private static RaftCore core(NodeState node) {
-        return traced(node).core;
+        RaftCore core = CORES.get(node);
+        if (core == null) {
+            throw new AssertionError("no trace of " + node.id());
+        }
+        return core;
+    }
+
+    private static RaftLog log(NodeState node) {
+        return core(node).context.log();
     }
 
     private static long pendingConfIndex(NodeState node) {
-        return traced(node).pendingConfIndex.getAsLong();
+        return core(node).role() instanceof Leader leader ? leader.proposals.lastChange() : 0;
     }
 
     static void event(String name, NodeState node) {
@@ -70,7 +69,7 @@ public final class StepTrace {
     /** A script has sent the newest snapshot of this node, without its core. */
     public static void sentByHand(String from, String to) {
         CORES.keySet().stream().filter(node -> node.isSelf(from)).toList().forEach(node -> {
-            RaftLog log = core(node).log;
+            RaftLog log = log(node);
             event(
                     "ManualSendSnapshot",
                     node,
@@ -81,34 +80,39 @@ public final class StepTrace {
         });
     }
 
-    static void reported(NodeState node, String peer, Progress progress, String name, String more) {
-        Status.PeerProgress view = progress.view();
-        event(
-                name,
-                node,
-                ",\"prop\":{\"target\":\"" + peer + "\"" + more + ",\"state\":\"" + state(progress) + "\",\"match\":"
-                        + view.match() + ",\"next\":" + view.next() + ",\"paused\":"
-                        + (progress.isPaused() && progress.state() != ProgressState.SNAPSHOT) + "}");
+    static void reported(NodeState node, String peer, String name, String more) {
+        PeerProgress view = progress(node, peer);
+        if (view != null) {
+            event(name, node, ",\"prop\":{\"target\":\"" + peer + "\"" + more + "," + flow(view) + "}");
+        }
     }
 
-    private static String state(Progress progress) {
-        return switch (progress.state()) {
+    /** What this node knows of the member, if this node leads. */
+    static @Nullable PeerProgress progress(NodeState node, String id) {
+        return core(node).role() instanceof Leader leader
+                ? leader.followers.view(node.configuration()).get(id)
+                : null;
+    }
+
+    private static String flow(PeerProgress view) {
+        String state = switch (view.state()) {
             case SNAPSHOT -> "StateSnapshot";
             case PROBE -> "StateProbe";
             case REPLICATE -> "StateReplicate";
         };
+        return "\"state\":\"" + state + "\",\"match\":" + view.match() + ",\"next\":" + view.next() + ",\"paused\":"
+                + (view.paused() && view.state() != ProgressState.SNAPSHOT);
     }
 
     static void applied(NodeState node, long before) {
-        long now = core(node).log.applied();
+        long now = log(node).applied();
         if (now > before) {
             event("ApplyEntries", node, ",\"prop\":{\"applied\":" + now + "}");
         }
     }
 
     private static void event(String name, NodeState node, String more) {
-        RaftCore core = core(node);
-        ConfState conf = core.tracker.configuration().toConfState();
+        ConfState conf = node.configuration().toConfState();
         String learners = conf.getLearnersCount() == 0 ? "" : ",\"learners\":" + ids(conf.getLearnersList());
         write(
                 name,
@@ -118,30 +122,26 @@ public final class StepTrace {
     }
 
     private static void write(String name, NodeState node, String conf, String more) {
-        RaftCore core = core(node);
-        long snapshot = core.log.firstIndex() - 1;
-        long applied = core.log.applied();
+        long snapshot = log(node).firstIndex() - 1;
+        long applied = log(node).applied();
         lines.accept("{\"tag\":\"trace\",\"event\":{\"name\":\"" + name + "\",\"nid\":\"" + node.id()
                 + "\",\"state\":{\"term\":" + node.term()
-                + ",\"vote\":\"" + zero(node.vote()) + "\",\"commit\":" + core.log.commit() + ",\"applied\":" + applied
+                + ",\"vote\":\"" + zero(node.vote()) + "\",\"commit\":"
+                + log(node).commit() + ",\"applied\":" + applied
                 + ",\"snapshotIndex\":"
-                + snapshot + ",\"snapshotTerm\":" + core.log.term(snapshot) + ",\"pendingConfIndex\":"
+                + snapshot + ",\"snapshotTerm\":" + log(node).term(snapshot) + ",\"pendingConfIndex\":"
                 + pendingConfIndex(node)
-                + "},\"role\":\"" + role(node.role()) + "\",\"log\":" + core.log.lastIndex() + ",\"conf\":" + conf
+                + "},\"role\":\"" + role(core(node).role().name()) + "\",\"log\":"
+                + log(node).lastIndex() + ",\"conf\":" + conf
                 + more + "}}");
     }
 
     /** An entry that a leader is about to append. */
     static void append(NodeState node, Entry entry) {
-        if (!ConfChanges.isConfChange(entry)) {
+        ConfChangeV2 change = SeatChange.read(entry);
+        if (change == null) {
             event("Replicate", node);
             return;
-        }
-        ConfChangeV2 change;
-        try {
-            change = ConfChanges.decode(entry);
-        } catch (InvalidChangeException malformed) {
-            throw new IllegalStateException(malformed);
         }
         if (change.getChangesCount() == 0) {
             return;
@@ -163,7 +163,7 @@ public final class StepTrace {
 
     /** A configuration that is about to be in force. */
     static void configure(NodeState node, ConfState next) {
-        boolean leaves = core(node).tracker.configuration().isJoint() && next.getVotersOutgoingCount() == 0;
+        boolean leaves = node.configuration().isJoint() && next.getVotersOutgoingCount() == 0;
         String learners = next.getLearnersCount() == 0 ? "" : ",\"learners\":" + ids(next.getLearnersList());
         event(
                 "ApplyConfChange",
@@ -175,10 +175,7 @@ public final class StepTrace {
     static void sent(NodeState node, Message message) {
         String kind = kind(message.getType());
         if (kind != null) {
-            event(
-                    "Send" + kind,
-                    node,
-                    message(message) + progress(core(node).tracker.progress(message.getTo()), message.getType()));
+            event("Send" + kind, node, message(message) + progress(progress(node, message.getTo()), message.getType()));
         }
     }
 
@@ -189,17 +186,14 @@ public final class StepTrace {
         }
     }
 
-    private static String progress(@Nullable Progress progress, MessageType type) {
+    private static String progress(@Nullable PeerProgress view, MessageType type) {
         boolean request =
                 type == MessageType.MSG_APPEND || type == MessageType.MSG_HEARTBEAT || type == MessageType.MSG_SNAPSHOT;
-        if (!request || progress == null) {
+        if (!request || view == null) {
             return "";
         }
-        Status.PeerProgress view = progress.view();
-        boolean snapshot = progress.state() == ProgressState.SNAPSHOT;
-        return ",\"prop\":{\"state\":\"" + state(progress) + "\",\"match\":" + view.match() + ",\"next\":" + view.next()
-                + ",\"paused\":"
-                + (progress.isPaused() && !snapshot) + ",\"inflights_count\":" + view.inflight()
+        boolean snapshot = view.state() == ProgressState.SNAPSHOT;
+        return ",\"prop\":{" + flow(view) + ",\"inflights_count\":" + view.inflight()
                 + (snapshot ? ",\"pending_snapshot\":" + view.pendingSnapshot() : "") + "}";
     }
 

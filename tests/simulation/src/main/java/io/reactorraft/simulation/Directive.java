@@ -48,6 +48,19 @@ record Directive(int line, String text, String command, List<Argument> arguments
                 .toList();
     }
 
+    /** Whether the key is there, with the value {@code true}. */
+    boolean flag(String key) throws CommandException {
+        String text = value(key).orElse("false");
+        if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+            throw new CommandException("neither true nor false: " + text);
+        }
+        return Boolean.parseBoolean(text);
+    }
+
+    CommandException unknown() {
+        return new CommandException("this kind of script has no command '" + command + "'");
+    }
+
     /** The only value of the key. */
     Optional<String> value(String key) throws CommandException {
         List<String> values = values(key);

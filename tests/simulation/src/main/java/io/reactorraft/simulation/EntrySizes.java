@@ -6,6 +6,7 @@ import io.reactorraft.proto.ConfChange;
 import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,19 +52,12 @@ final class EntrySizes {
 
     /** As many entries from the start as fit, but at least one; {@code maxBytes} 0: no limit. */
     List<Entry> limit(List<Entry> entries, long maxBytes) {
-        if (maxBytes == 0 || entries.isEmpty()) {
-            return entries;
-        }
-        int fitting = 1;
-        long size = of(entries.get(0));
-        while (fitting < entries.size()) {
-            size += of(entries.get(fitting));
-            if (size > maxBytes) {
-                break;
-            }
-            fitting++;
-        }
-        return entries.subList(0, fitting);
+        long[] totals = entries.stream().mapToLong(this::of).toArray();
+        Arrays.parallelPrefix(totals, Long::sum);
+        long fitting = Arrays.stream(totals)
+                .filter(total -> maxBytes == 0 || total <= maxBytes)
+                .count();
+        return entries.stream().limit(Math.max(fitting, 1)).toList();
     }
 
     private static long dataSize(Entry entry) {

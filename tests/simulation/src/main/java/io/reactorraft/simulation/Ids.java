@@ -1,11 +1,15 @@
 package io.reactorraft.simulation;
 
-import io.reactorraft.core.RawNode;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The scripts' ids are numbers, the core's are strings, and their 0 is its empty string: nobody. */
 final class Ids {
+
+    /** The names under which scripts show the disk and the state machine of a node. */
+    static final String APPEND_THREAD = "AppendThread";
+
+    static final String APPLY_THREAD = "ApplyThread";
 
     private static final String NOBODY = "0";
 
@@ -58,16 +62,13 @@ final class Ids {
 
     /** Sender or addressee of a message, which scripts print in base 16. */
     static String printAddress(String id) {
-        if (id.isEmpty()) {
-            return "None";
-        }
         if (isStorageThread(id)) {
             return id;
         }
-        return Long.toHexString(Long.parseLong(id));
+        return Long.toHexString(Long.parseLong(print(id)));
     }
 
     static boolean isStorageThread(String id) {
-        return id.equals(RawNode.APPEND_THREAD) || id.equals(RawNode.APPLY_THREAD);
+        return id.equals(APPEND_THREAD) || id.equals(APPLY_THREAD);
     }
 }

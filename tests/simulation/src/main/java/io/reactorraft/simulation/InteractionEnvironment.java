@@ -4,20 +4,17 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.ScriptedCore;
 import io.reactorraft.core.StepOutcome;
-import io.reactorraft.proto.ConfChange;
-import io.reactorraft.proto.ConfChangeSingle;
-import io.reactorraft.proto.ConfChangeTransition;
-import io.reactorraft.proto.ConfChangeV2;
-import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
-import io.reactorraft.simulation.Cluster.Recipient;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The commands of an interaction script, carried out on a small cluster. */
 final class InteractionEnvironment implements ScriptEnvironment {
@@ -31,6 +28,7 @@ final class InteractionEnvironment implements ScriptEnvironment {
 
     private final Output output = new Output();
     private final Cluster cluster;
+    private final Map<String, Command> commands;
 
     InteractionEnvironment() {
         this(MAX_ROUNDS);
@@ -38,11 +36,54 @@ final class InteractionEnvironment implements ScriptEnvironment {
 
     InteractionEnvironment(int maxRounds) {
         cluster = new Cluster(output, maxRounds);
+        commands = commands();
     }
 
-    /** A step of a command that names several nodes. */
-    private interface NodeStep {
-        void run(ScriptedNode node) throws CommandException;
+    private interface Command {
+        void run(Directive directive) throws CommandException;
+    }
+
+    private Map<String, Command> commands() {
+        Map<String, Command> table = new HashMap<>();
+        table.put("add-nodes", line -> cluster.add(Ids.smallNumber(line.positional(0)), NodeOptions.of(line)));
+        table.put("log-level", line -> output.quiet(isQuiet(line.positional(0))));
+        // Things that happen to one core.
+        table.put("campaign", line -> node(line).raw().campaign());
+        table.put("forget-leader", line -> node(line).raw().forgetLeader());
+        table.put("propose", this::propose);
+        table.put(PROPOSE_CONF_CHANGE, this::proposeConfChange);
+        table.put(
+                "report-unreachable",
+                line -> node(line)
+                        .raw()
+                        .reportUnreachable(node(line.positional(1)).id()));
+        table.put("set-randomized-election-timeout", this::setRandomizedElectionTimeout);
+        table.put("tick-election", line -> tick(node(line), NodeOptions.ELECTION_TICKS));
+        table.put("tick-heartbeat", line -> tick(node(line), NodeOptions.HEARTBEAT_TICKS));
+        table.put(
+                "transfer-leadership",
+                line -> node(required(line, "from"))
+                        .raw()
+                        .transferLeadership(node(required(line, "to")).id()));
+        // Work around the cores.
+        table.put("compact", this::compact);
+        table.put("deliver-msgs", this::deliver);
+        table.put("process-append-thread", line -> workOnce(Phase.APPEND, nodes(line)));
+        table.put("process-apply-thread", line -> workOnce(Phase.APPLY, nodes(line)));
+        table.put("process-ready", line -> workOnce(Phase.READY, nodes(line)));
+        table.put("send-snapshot", line -> sendSnapshot(node(line), node(line.positional(1))));
+        table.put("stabilize", this::stabilize);
+        // Questions.
+        table.put("raft-log", line -> printLog(node(line)));
+        table.put(
+                "raft-state",
+                line -> cluster.nodes()
+                        .forEach(node ->
+                                output.print(StatePrinter.printRole(node.raw().status()))));
+        table.put(
+                "status",
+                line -> output.print(StatePrinter.print(node(line).raw().progress())));
+        return table;
     }
 
     @Override
@@ -65,47 +106,11 @@ final class InteractionEnvironment implements ScriptEnvironment {
     }
 
     private void execute(Directive directive) throws CommandException {
-        switch (directive.command()) {
-            case "add-nodes" -> cluster.add(Ids.smallNumber(directive.positional(0)), NodeOptions.of(directive));
-            case "campaign" -> node(directive).raw().campaign();
-            case "propose" -> propose(directive);
-            case PROPOSE_CONF_CHANGE -> proposeConfChange(directive);
-            case "forget-leader" -> node(directive).raw().forgetLeader();
-            case "process-ready" -> forEachNode(directive, "handling Ready", cluster::processReady);
-            case "process-append-thread" ->
-                forEachNode(directive, "processing append thread", cluster::processAppendWork);
-            case "process-apply-thread" -> forEachNode(directive, "processing apply thread", cluster::processApplyWork);
-            case "deliver-msgs" -> deliver(directive);
-            case "stabilize" -> stabilize(directive);
-            case "tick-election" -> tick(node(directive), NodeOptions.ELECTION_TICKS);
-            case "tick-heartbeat" -> tick(node(directive), NodeOptions.HEARTBEAT_TICKS);
-            case "set-randomized-election-timeout" -> setRandomizedElectionTimeout(directive);
-            case "compact" -> {
-                node(directive).log().compact(Ids.number(directive.positional(1)));
-                printLog(node(directive));
-            }
-            case "raft-log" -> printLog(node(directive));
-            case "raft-state" ->
-                cluster.nodes()
-                        .forEach(node ->
-                                output.print(StatePrinter.printRole(node.raw().status())));
-            case "status" ->
-                output.print(StatePrinter.print(node(directive).raw().status().progress()));
-            case "transfer-leadership" ->
-                node(required(directive, "from"))
-                        .raw()
-                        .transferLeadership(node(required(directive, "to")).id());
-            case "report-unreachable" ->
-                node(directive)
-                        .raw()
-                        .reportUnreachable(node(directive.positional(1)).id());
-            case "send-snapshot" -> sendSnapshot(node(directive), node(directive.positional(1)));
-            case "log-level" -> output.quiet(isQuiet(directive.positional(0)));
-            case "_breakpoint" -> {
-                // A place to stop a debugger at.
-            }
-            default -> throw new CommandException("unknown command");
+        Command command = commands.get(directive.command());
+        if (command == null) {
+            throw directive.unknown();
         }
+        command.run(directive);
     }
 
     private ScriptedNode node(Directive directive) throws CommandException {
@@ -131,16 +136,19 @@ final class InteractionEnvironment implements ScriptEnvironment {
     }
 
     /** With several nodes each gets a header, and what it prints stands under it. */
-    private void forEachNode(Directive directive, String what, NodeStep step) throws CommandException {
-        List<ScriptedNode> named = nodes(directive);
+    private void workOnce(Phase phase, List<ScriptedNode> named) throws CommandException {
         for (ScriptedNode node : named) {
             if (named.size() == 1) {
-                step.run(node);
+                node.workOnce(phase);
             } else {
-                output.print("> " + node.id() + " " + what);
-                output.indented(() -> step.run(node));
+                output.under(phase.headingFor(node), () -> node.workOnce(phase));
             }
         }
+    }
+
+    private void compact(Directive directive) throws CommandException {
+        node(directive).log().compact(Ids.number(directive.positional(1)));
+        printLog(node(directive));
     }
 
     private void propose(Directive directive) throws CommandException {
@@ -149,8 +157,7 @@ final class InteractionEnvironment implements ScriptEnvironment {
     }
 
     private static void requireProposed(StepOutcome outcome) throws CommandException {
-        Optional<String> refusal = Cluster.refusal(
-                outcome, Message.newBuilder().setType(MessageType.MSG_PROPOSE).build());
+        Optional<String> refusal = ScriptedNode.wording(outcome);
         if (refusal.isPresent()) {
             throw new CommandException(refusal.get());
         }
@@ -158,58 +165,34 @@ final class InteractionEnvironment implements ScriptEnvironment {
 
     private void proposeConfChange(Directive directive) throws CommandException {
         ScriptedNode node = node(directive);
-        boolean older = NodeOptions.flag(directive.value("v1").orElse("false"));
-        ConfChangeTransition transition = transition(directive);
-        List<ConfChangeSingle> changes = ConfChanges.parse(directive.input());
-        if (!older) {
-            requireProposed(node.raw()
-                    .proposeConfChange(ConfChangeV2.newBuilder()
-                            .setTransition(transition)
-                            .addAllChanges(changes)
-                            .build()));
-            return;
-        }
-        if (changes.size() != 1 || transition != ConfChangeTransition.TRANSITION_AUTO) {
-            throw new CommandException("v1 conf change can only have one operation and no transition");
-        }
-        ConfChange change = ConfChange.newBuilder()
-                .setType(changes.get(0).getType())
-                .setNodeId(changes.get(0).getNodeId())
-                .build();
-        Message proposal = Message.newBuilder()
-                .setType(MessageType.MSG_PROPOSE)
-                .setFrom(node.id())
-                .addEntries(
-                        Entry.newBuilder().setType(EntryType.ENTRY_CONF_CHANGE).setData(change.toByteString()))
-                .build();
-        requireProposed(node.raw().step(proposal));
-    }
-
-    private static ConfChangeTransition transition(Directive directive) throws CommandException {
-        String transition = directive.value("transition").orElse("auto");
-        return switch (transition) {
-            case "auto" -> ConfChangeTransition.TRANSITION_AUTO;
-            case "implicit" -> ConfChangeTransition.TRANSITION_JOINT_IMPLICIT;
-            case "explicit" -> ConfChangeTransition.TRANSITION_JOINT_EXPLICIT;
-            default -> throw new CommandException("unknown transition " + transition);
-        };
+        requireProposed(node.raw()
+                .step(Message.newBuilder()
+                        .setType(MessageType.MSG_PROPOSE)
+                        .setFrom(node.id())
+                        .addEntries(ConfChanges.entryOf(directive))
+                        .build()));
     }
 
     private void deliver(Directive directive) throws CommandException {
-        List<Recipient> recipients = new ArrayList<>();
-        for (String id : directive.positional()) {
-            recipients.add(new Recipient(Ids.parse(id), false));
+        List<String> losers = Ids.parseAll(directive.values("drop"));
+        if (!Collections.disjoint(losers, Ids.parseAll(directive.positional()))) {
+            throw new CommandException("a node cannot receive its messages and lose them too");
         }
-        for (String id : directive.values("drop")) {
-            Recipient lost = new Recipient(Ids.parse(id), true);
-            if (recipients.contains(new Recipient(lost.id(), false))) {
-                throw new CommandException("can't both deliver and drop msgs to " + id);
-            }
-            recipients.add(lost);
+        Optional<String> typeName = directive.value("type");
+        MessageType type = typeName.isPresent() ? MessageTypes.parse(typeName.get()) : null;
+        Predicate<Parcel> isMeant = parcel -> type == null || parcel.shown().getType() == type;
+        List<Parcel> moved = new ArrayList<>();
+        for (ScriptedNode node : nodes(directive)) {
+            List<Parcel> arrived = cluster.network().take(node.id(), isMeant);
+            arrived.forEach(node::receive);
+            moved.addAll(arrived);
         }
-        Optional<String> name = directive.value("type");
-        Optional<MessageType> type = name.isPresent() ? Optional.of(MessageTypes.parse(name.get())) : Optional.empty();
-        if (cluster.deliver(type, recipients) == 0) {
+        for (String id : losers) {
+            List<Parcel> lost = cluster.network().take(id, isMeant.and(Parcel::canBeLost));
+            lost.forEach(parcel -> output.print("dropped: " + MessagePrinter.print(parcel.shown())));
+            moved.addAll(lost);
+        }
+        if (moved.isEmpty()) {
             output.print("no messages");
         }
     }
@@ -232,7 +215,7 @@ final class InteractionEnvironment implements ScriptEnvironment {
     private static boolean isQuiet(String level) throws CommandException {
         String name = level.toUpperCase(Locale.ROOT);
         if (!LOG_LEVELS.contains(name)) {
-            throw new CommandException("log levels must be either of [DEBUG INFO WARN ERROR FATAL NONE]");
+            throw new CommandException("'" + level + "' is no log level");
         }
         return name.equals(QUIET);
     }
@@ -258,12 +241,6 @@ final class InteractionEnvironment implements ScriptEnvironment {
     }
 
     private void sendSnapshot(ScriptedNode from, ScriptedNode to) {
-        cluster.send(Message.newBuilder()
-                .setType(MessageType.MSG_SNAPSHOT)
-                .setTerm(from.raw().term())
-                .setFrom(from.id())
-                .setTo(to.id())
-                .setSnapshot(from.log().newestSnapshot())
-                .build());
+        cluster.network().send(from.offerSnapshotTo(to.id()));
     }
 }

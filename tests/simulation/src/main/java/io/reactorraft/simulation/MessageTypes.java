@@ -44,6 +44,6 @@ final class MessageTypes {
                 .filter(entry -> entry.getValue().equals(name))
                 .map(Map.Entry::getKey)
                 .findFirst()
-                .orElseThrow(() -> new CommandException("unknown message type " + name));
+                .orElseThrow(() -> new CommandException("scripts have no message of the type " + name));
     }
 }

@@ -6,7 +6,6 @@ import io.reactorraft.core.ReferenceOptions;
 import io.reactorraft.core.ScriptedCore;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.SnapshotMetadata;
-import java.util.Set;
 
 /**
  * The options of {@code add-nodes}. Nodes of one command are alike: election tick 3, heartbeat tick 1, and no limit
@@ -16,13 +15,10 @@ import java.util.Set;
  * @param start the snapshot that the nodes begin with; the default instance: none
  * @param applied the index up to which they have applied
  */
-record NodeOptions(Directive directive, SnapshotMetadata start, long applied, boolean asyncStorageWrites) {
+record NodeOptions(Directive directive, SnapshotMetadata start, long applied, boolean hasStorageThreads) {
 
     static final int ELECTION_TICKS = 3;
     static final int HEARTBEAT_TICKS = 1;
-
-    private static final Set<String> TRUE = Set.of("1", "t", "T", "TRUE", "true", "True");
-    private static final Set<String> FALSE = Set.of("0", "f", "F", "FALSE", "false", "False");
 
     static NodeOptions of(Directive directive) throws CommandException {
         long index = Ids.number(directive.value("index").orElse("0"));
@@ -30,21 +26,19 @@ record NodeOptions(Directive directive, SnapshotMetadata start, long applied, bo
                 .addAllVoters(Ids.parseAll(directive.values("voters")))
                 .addAllLearners(Ids.parseAll(directive.values("learners")))
                 .build();
-        int contentBytes = directive.value("content").orElse("").length();
-        boolean bootstraps = index > 0 || contentBytes > 0 || !members.equals(ConfState.getDefaultInstance());
-        if (bootstraps && index <= 1) {
-            throw new CommandException("index must be specified as > 1 due to bootstrap");
-        }
         SnapshotMetadata start = SnapshotMetadata.getDefaultInstance();
-        if (bootstraps) {
-            start = SnapshotMetadata.newBuilder()
+        if (index > 1) {
+            start = start.toBuilder()
                     .setIndex(index)
                     .setTerm(1)
                     .setConfState(members)
-                    .setSizeBytes(contentBytes)
                     .build();
+        } else if (index > 0
+                || directive.value("content").isPresent()
+                || !members.equals(ConfState.getDefaultInstance())) {
+            throw new CommandException("nodes that begin with members or content need an index of 2 or more");
         }
-        return new NodeOptions(directive, start, index, flag(directive, "async-storage-writes"));
+        return new NodeOptions(directive, start, index, directive.flag("async-storage-writes"));
     }
 
     private CoreConfig.Builder config(String id) throws CommandException {
@@ -58,20 +52,17 @@ record NodeOptions(Directive directive, SnapshotMetadata start, long applied, bo
                 .maxInflightMessages(
                         Ids.smallNumber(directive.value("inflight").orElse(Integer.toString(Integer.MAX_VALUE))))
                 .maxInflightBytes(0)
-                .preVote(flag(directive, "prevote"))
-                .checkQuorum(flag(directive, "checkquorum"))
-                .asyncStorageWrites(asyncStorageWrites);
+                .preVote(directive.flag("prevote"))
+                .checkQuorum(directive.flag("checkquorum"));
     }
 
     private ReferenceOptions referenceOptions() throws CommandException {
         boolean trustsLease = trustsLease(directive);
-        if (trustsLease && !flag(directive, "checkquorum")) {
+        if (trustsLease && !directive.flag("checkquorum")) {
             throw new CommandException("invalid options: lease reads need check-quorum");
         }
         return new ReferenceOptions(
-                !flag(directive, "disable-conf-change-validation"),
-                flag(directive, "step-down-on-removal"),
-                trustsLease);
+                !directive.flag("disable-conf-change-validation"), directive.flag("step-down-on-removal"), trustsLease);
     }
 
     private static boolean trustsLease(Directive directive) throws CommandException {
@@ -79,27 +70,14 @@ record NodeOptions(Directive directive, SnapshotMetadata start, long applied, bo
         return switch (mode) {
             case "safe" -> false;
             case "lease-based" -> true;
-            default -> throw new CommandException("invalid read-only option \"" + mode + "\"");
+            default -> throw new CommandException("read-only is safe or lease-based, not " + mode);
         };
     }
 
-    private static boolean flag(Directive directive, String key) throws CommandException {
-        return flag(directive.value(key).orElse("false"));
-    }
-
-    static boolean flag(String value) throws CommandException {
-        if (TRUE.contains(value) || FALSE.contains(value)) {
-            return TRUE.contains(value);
-        }
-        throw new CommandException("neither true nor false: " + value);
-    }
-
-    ScriptedLog newLog(EntrySizes sizes) throws CommandException {
+    ScriptedLog newLog(EntrySizes sizes) {
         ScriptedLog log = new ScriptedLog(sizes);
-        if (start.getIndex() > 0) {
-            log.install(start);
-            log.newestSnapshot(start);
-        }
+        log.install(start);
+        log.newestSnapshot(start);
         return log;
     }
 
@@ -107,7 +85,7 @@ record NodeOptions(Directive directive, SnapshotMetadata start, long applied, bo
         try {
             CoreConfig config = config(id).build();
             referenceOptions().setFor(config);
-            return ScriptedCore.node(config, log, sizes::of, log.confState(), applied);
+            return ScriptedCore.node(config, log, sizes::of, start.getConfState(), applied);
         } catch (IllegalArgumentException e) {
             throw new CommandException("invalid options: " + e.getMessage());
         }

@@ -37,8 +37,9 @@ final class Output {
         lines.add(error.getMessage());
     }
 
-    /** What the step prints stands two columns further right. */
-    void indented(Step step) throws CommandException {
+    /** Prints the heading. What the step prints stands below it, two columns further right. */
+    void under(String heading, Step step) throws CommandException {
+        print(heading);
         String before = indent;
         indent = before + INDENT;
         try {

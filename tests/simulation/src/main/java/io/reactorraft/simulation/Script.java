@@ -2,6 +2,9 @@ package io.reactorraft.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A data-driven file: directives that share one environment.
@@ -16,7 +19,18 @@ record Script(String name, List<Directive> directives) {
     /** Ends the input, and opens and closes what is expected. */
     static final String SEPARATOR = "----";
 
-    private static final String SUBTEST = "subtest";
+    private static final String LINE = "[^\\n]*+\\n";
+    private static final String RULE = "[ \\t]*----[ \\t]*\\n";
+    private static final String BLANK = "[ \\t]*+\\n";
+
+    /** One directive, with the comments and blank lines before it. At the end of a file, and in a malformed one, the later groups are absent. */
+    private static final Pattern BLOCK = Pattern.compile(String.join(
+            "",
+            "\\G(?:" + BLANK + "|[ \\t]*#" + LINE + ")*+",
+            "(?:(?<head>(?:[^\\n]*\\\\\\n)*+" + LINE + ")",
+            "(?<input>(?:(?!" + RULE + ")" + LINE + ")*+)",
+            "(?:" + RULE + "(?:" + RULE + "(?<long>(?:(?!" + RULE + RULE + ")" + LINE + ")*+)" + RULE + RULE,
+            "|(?<short>(?:(?!" + BLANK + ")" + LINE + ")*+)))?)?"));
 
     Script {
         directives = List.copyOf(directives);
@@ -24,14 +38,21 @@ record Script(String name, List<Directive> directives) {
 
     /** The script in this text. */
     static Script parse(String name, String text) throws ScriptFormatException {
-        Reader reader = new Reader(name, text.lines().toList());
+        String whole = text.lines().map(line -> line + "\n").collect(Collectors.joining());
         List<Directive> directives = new ArrayList<>();
-        while (reader.findDirective()) {
-            Directive directive = reader.directive();
-            // Only groups what follows it; prints nothing, so nothing is expected of it.
-            if (!directive.command().equals(SUBTEST)) {
-                directives.add(directive);
+        Matcher block = BLOCK.matcher(whole);
+        int line = 1;
+        while (block.find() && block.group("head") != null) {
+            int headLine = line
+                    + (int) whole.substring(block.start(), block.start("head"))
+                            .lines()
+                            .count();
+            try {
+                directives.add(directive(block, headLine));
+            } catch (ScriptFormatException malformed) {
+                throw new ScriptFormatException(name + ":" + headLine + ": " + malformed.getMessage());
             }
+            line += (int) block.group().lines().count();
         }
         if (directives.isEmpty()) {
             throw new ScriptFormatException(name + ": no directive found");
@@ -39,90 +60,19 @@ record Script(String name, List<Directive> directives) {
         return new Script(name, directives);
     }
 
-    /** Walks down the lines. */
-    private static final class Reader {
-        private final String name;
-        private final List<String> lines;
-        private int next;
-
-        Reader(String name, List<String> lines) {
-            this.name = name;
-            this.lines = lines;
+    private static Directive directive(Matcher block, int line) throws ScriptFormatException {
+        String expected = block.group(block.group("long") == null ? "short" : "long");
+        if (expected == null) {
+            throw new ScriptFormatException("no " + SEPARATOR + " after this directive");
         }
-
-        boolean findDirective() {
-            while (next < lines.size()) {
-                String line = lines.get(next).strip();
-                if (!line.isEmpty() && !line.startsWith("#")) {
-                    return true;
-                }
-                next++;
-            }
-            return false;
-        }
-
-        Directive directive() throws ScriptFormatException {
-            int line = next + 1;
-            String text = directiveText();
-            DirectiveLine.Parsed parsed;
-            try {
-                parsed = DirectiveLine.parse(text);
-            } catch (ScriptFormatException e) {
-                throw new ScriptFormatException(name + ":" + line + ": " + e.getMessage());
-            }
-            if (parsed.command().equals(SUBTEST)) {
-                return new Directive(line, text, SUBTEST, parsed.arguments(), "", List.of());
-            }
-            String input = input(line);
-            return new Directive(line, text, parsed.command(), parsed.arguments(), input, expected());
-        }
-
-        private String directiveText() {
-            String text = lines.get(next++).strip();
-            while (text.endsWith("\\") && next < lines.size()) {
-                text = text.substring(0, text.length() - 1) + " "
-                        + lines.get(next++).strip();
-            }
-            return text;
-        }
-
-        private String input(int directiveLine) throws ScriptFormatException {
-            List<String> input = new ArrayList<>();
-            while (next < lines.size()) {
-                String line = lines.get(next++);
-                if (line.equals(SEPARATOR)) {
-                    return String.join("\n", input).strip();
-                }
-                input.add(line);
-            }
-            throw new ScriptFormatException(name + ":" + directiveLine + ": no " + SEPARATOR + " after this directive");
-        }
-
-        private List<String> expected() {
-            if (next < lines.size() && lines.get(next).equals(SEPARATOR)) {
-                next++;
-                return expectedUpToDoubleSeparator();
-            }
-            List<String> expected = new ArrayList<>();
-            while (next < lines.size() && !lines.get(next).isBlank()) {
-                expected.add(lines.get(next++));
-            }
-            return expected;
-        }
-
-        private List<String> expectedUpToDoubleSeparator() {
-            List<String> expected = new ArrayList<>();
-            while (next < lines.size()) {
-                String line = lines.get(next++);
-                if (line.equals(SEPARATOR)
-                        && next < lines.size()
-                        && lines.get(next).equals(SEPARATOR)) {
-                    next++;
-                    return expected;
-                }
-                expected.add(line);
-            }
-            return expected;
-        }
+        String head = block.group("head").replaceAll("\\s*\\\\\\n\\s*", " ").strip();
+        DirectiveLine.Parsed parsed = DirectiveLine.parse(head);
+        return new Directive(
+                line,
+                head,
+                parsed.command(),
+                parsed.arguments(),
+                block.group("input").strip(),
+                expected.lines().toList());
     }
 }

@@ -1,41 +1,34 @@
 package io.reactorraft.simulation;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.core.RawNode;
-import io.reactorraft.core.Ready;
-import io.reactorraft.proto.ConfChange;
-import io.reactorraft.proto.ConfChangeV2;
-import io.reactorraft.proto.ConfState;
-import io.reactorraft.proto.Entry;
+import io.reactorraft.core.ScriptedCore;
+import io.reactorraft.core.StepOutcome;
 import io.reactorraft.proto.Message;
-import io.reactorraft.proto.SnapshotMetadata;
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Queue;
+import io.reactorraft.proto.MessageType;
+import java.util.Optional;
 
-/**
- * A node of a script's cluster: a core, its log, and a state machine that appends every command to its content.
- *
- * <p>With asynchronous storage writes the work for the log and for the applier waits here until the script lets it be
- * done. Not for several threads.
- */
+/** A node of a script's cluster: a core, its disk and state machine, and its end of the network. Not for several threads. */
 final class ScriptedNode {
-
     private final String id;
     private final RawNode raw;
     private final ScriptedLog log;
-    private final NodeOptions options;
-    private final EntrySizes sizes;
-    private final Queue<Message> appendWork = new ArrayDeque<>();
-    private final Queue<Message> applyWork = new ArrayDeque<>();
+    private final Network network;
+    private final Output output;
+    private final StorageThreads threads;
+    private final Output.Step nextBatch;
 
-    ScriptedNode(String id, NodeOptions options, EntrySizes sizes) throws CommandException {
+    ScriptedNode(String id, NodeOptions options, EntrySizes sizes, Network network, Output output)
+            throws CommandException {
         this.id = id;
-        this.options = options;
-        this.sizes = sizes;
+        this.network = network;
+        this.output = output;
         log = options.newLog(sizes);
         raw = options.newCore(id, log, sizes);
+        ScriptedStorage storage = new ScriptedStorage(raw, log, sizes);
+        threads = new StorageThreads(id, raw, storage, network, output);
+        nextBatch = options.hasStorageThreads()
+                ? threads::takeBatch
+                : new PlainMode(raw, storage, network, output)::takeBatch;
     }
 
     String id() {
@@ -50,121 +43,50 @@ final class ScriptedNode {
         return log;
     }
 
-    boolean hasReady() {
-        return raw.hasReady();
+    boolean hasWork(Phase phase) {
+        return switch (phase) {
+            case READY -> raw.hasReady();
+            case MESSAGES -> network.hasParcelsFor(id);
+            case APPEND, APPLY -> threads.hasWork(phase);
+        };
     }
 
-    boolean hasAppendWork() {
-        return !appendWork.isEmpty();
-    }
-
-    boolean hasApplyWork() {
-        return !applyWork.isEmpty();
-    }
-
-    /** Does what the next Ready asks for, as far as it is not left to the storage threads; messages go to {@code sent}. */
-    void processReady(Output output, List<Message> sent) throws CommandException {
-        Ready ready = raw.ready();
-        sizes.sawAppended(ready.entries());
-        output.print(StatePrinter.print(ready));
-        if (options.asyncStorageWrites()) {
-            for (Message message : ready.messages()) {
-                switch (message.getTo()) {
-                    case RawNode.APPEND_THREAD -> appendWork.add(message);
-                    case RawNode.APPLY_THREAD -> applyWork.add(message);
-                    default -> sent.add(message);
-                }
-            }
-            return;
-        }
-        persist(ready.entries(), ready.snapshot() == null ? SnapshotMetadata.getDefaultInstance() : ready.snapshot());
-        apply(ready.committedEntries());
-        sent.addAll(ready.messages());
-        raw.advance();
-    }
-
-    /** Does the oldest work of the log's thread; what it promises goes to {@code sent}. */
-    void processAppendWork(Output output, List<Message> sent) throws CommandException {
-        Message work = appendWork.poll();
-        if (work == null) {
-            output.print("no append work to perform");
-            return;
-        }
-        output.print("Processing:");
-        output.print(MessagePrinter.print(work.toBuilder().clearResponses().build()));
-        persist(work.getEntriesList(), work.getSnapshot());
-        respond(work, output, sent);
-    }
-
-    /** Does the oldest work of the applier's thread. */
-    void processApplyWork(Output output, List<Message> sent) throws CommandException {
-        Message work = applyWork.poll();
-        if (work == null) {
-            output.print("no apply work to perform");
-            return;
-        }
-        output.print("Processing:");
-        output.print(MessagePrinter.print(work.toBuilder().clearResponses().build()));
-        if (work.getEntriesCount() == 0) {
-            throw new CommandException("apply work of node " + id + " carries no entries, although all are in memory");
-        }
-        apply(work.getEntriesList());
-        respond(work, output, sent);
-    }
-
-    private static void respond(Message work, Output output, List<Message> sent) {
-        output.print("Responses:");
-        for (Message response : work.getResponsesList()) {
-            output.print(MessagePrinter.print(response));
-            sent.add(response);
+    /** Takes one batch, receives all that waits, or does the oldest job of a storage thread. */
+    void workOnce(Phase phase) throws CommandException {
+        switch (phase) {
+            case READY -> nextBatch.run();
+            case MESSAGES -> network.take(id, any -> true).forEach(this::receive);
+            case APPEND, APPLY -> threads.workOnce(phase);
         }
     }
 
-    /** No script restarts a node, so the HardState need not be kept. */
-    private void persist(List<Entry> entries, SnapshotMetadata snapshot) throws CommandException {
-        if (snapshot.getIndex() == 0) {
-            log.append(entries);
-            return;
-        }
-        if (!entries.isEmpty()) {
-            throw new CommandException("can't apply snapshot and entries at the same time");
-        }
-        log.install(snapshot);
+    /** As {@link #workOnce}, but a storage thread does all its jobs. */
+    void takeTurn(Phase phase) throws CommandException {
+        do {
+            workOnce(phase);
+        } while (threads.hasWork(phase));
     }
 
-    /** Each entry makes a new state of the state machine, and with it a newer snapshot to offer. */
-    private void apply(List<Entry> committed) throws CommandException {
-        for (Entry entry : committed) {
-            SnapshotMetadata before = log.newestSnapshot();
-            ConfState confState = before.getConfState();
-            ByteString update = entry.getData();
-            switch (entry.getType()) {
-                case ENTRY_CONF_CHANGE, ENTRY_CONF_CHANGE_V2 -> {
-                    ConfChangeV2 change = change(entry);
-                    confState = raw.applyConfChange(entry.getIndex(), change);
-                    update = change.getContext();
-                }
-                case ENTRY_NORMAL, UNRECOGNIZED -> {
-                    // A command; its data is the update.
-                }
-            }
-            log.newestSnapshot(SnapshotMetadata.newBuilder()
-                    .setIndex(entry.getIndex())
-                    .setTerm(entry.getTerm())
-                    .setConfState(confState)
-                    .setSizeBytes(before.getSizeBytes() + update.size())
-                    .build());
-        }
+    /** The message that the core would send to a follower that needs the newest snapshot. The core knows nothing of this one. */
+    Parcel offerSnapshotTo(String follower) {
+        Message offer = ScriptedCore.draft(raw, MessageType.MSG_SNAPSHOT, follower)
+                .setSnapshot(log.newestSnapshot())
+                .build();
+        output.print(MessagePrinter.print(offer));
+        return Parcel.of(offer);
     }
 
-    private static ConfChangeV2 change(Entry entry) throws CommandException {
-        try {
-            return switch (entry.getType()) {
-                case ENTRY_CONF_CHANGE -> MessagePrinter.asV2(ConfChange.parseFrom(entry.getData()));
-                default -> ConfChangeV2.parseFrom(entry.getData());
-            };
-        } catch (InvalidProtocolBufferException e) {
-            throw new CommandException("unreadable configuration change at index " + entry.getIndex());
-        }
+    void receive(Parcel parcel) {
+        output.print(MessagePrinter.print(parcel.shown()));
+        wording(parcel.arrival().apply(raw)).ifPresent(output::print);
+    }
+
+    /** The scripts expect these texts to the letter. They have no message that is refused for another reason than its sender. */
+    static Optional<String> wording(StepOutcome outcome) {
+        return switch (outcome) {
+            case TAKEN -> Optional.empty();
+            case PROPOSAL_DROPPED -> Optional.of("raft proposal dropped");
+            case REFUSED -> Optional.of("raft: cannot step as peer not found");
+        };
     }
 }

@@ -25,10 +25,11 @@ class InteractionEnvironmentTest {
 
     @Test
     void optionsThatDoNotFitTogetherAreRefused() throws Exception {
-        assertThat(run("add-nodes 1 voters=(1)")).containsExactly("index must be specified as > 1 due to bootstrap");
+        assertThat(run("add-nodes 1 voters=(1)"))
+                .containsExactly("nodes that begin with members or content need an index of 2 or more");
         assertThat(run("add-nodes 1 content=foo index=1"))
-                .containsExactly("index must be specified as > 1 due to bootstrap");
-        assertThat(run("add-nodes 1 read-only=always")).containsExactly("invalid read-only option \"always\"");
+                .containsExactly("nodes that begin with members or content need an index of 2 or more");
+        assertThat(run("add-nodes 1 read-only=always")).containsExactly("read-only is safe or lease-based, not always");
         assertThat(run("add-nodes 1 read-only=lease-based"))
                 .containsExactly("invalid options: lease reads need check-quorum");
         assertThat(run("add-nodes 1 prevote=yes")).containsExactly("neither true nor false: yes");
@@ -42,7 +43,7 @@ class InteractionEnvironmentTest {
         assertThat(run("campaign 3")).containsExactly("there is no node 3, only 1 to 2");
         assertThat(run("transfer-leadership from=1 to=0")).containsExactly("there is no node 0, only 1 to 2");
         assertThat(run("transfer-leadership from=1")).containsExactly("transfer-leadership needs to=");
-        assertThat(run("fly 1")).containsExactly("unknown command");
+        assertThat(run("fly 1")).containsExactly("this kind of script has no command 'fly'");
     }
 
     @Test
@@ -52,7 +53,8 @@ class InteractionEnvironmentTest {
         run("process-ready 1");
 
         assertThat(run("deliver-msgs 2 type=MsgHeartbeat")).containsExactly("no messages");
-        assertThat(run("deliver-msgs 2 drop=(2)")).containsExactly("can't both deliver and drop msgs to 2");
+        assertThat(run("deliver-msgs 2 drop=(2)"))
+                .containsExactly("a node cannot receive its messages and lose them too");
         assertThat(run("deliver-msgs 2 drop=(3)"))
                 .containsExactly(
                         "1->2 MsgApp Term:1 Log:1/11 Commit:11 Entries:[1/12 EntryNormal \"x\"]",
@@ -102,7 +104,7 @@ class InteractionEnvironmentTest {
         run("deliver-msgs drop=(3)");
 
         assertThat(run("compact 1 11")).containsExactly("log is empty: first index=12, last index=11");
-        assertThat(run("compact 1 11")).containsExactly("requested index is unavailable due to compaction");
+        assertThat(run("compact 1 11")).containsExactly("the log has no entry 11, only 12 to 11");
         assertThat(run("send-snapshot 1 3"))
                 .containsExactly(
                         "1->3 MsgSnap Term:1 Log:0/0",
@@ -125,8 +127,9 @@ class InteractionEnvironmentTest {
         assertThat(run("raft-log 1")).endsWith("1/13 EntryConfChangeV2 v3 r2");
 
         assertThat(run("propose-conf-change 1 v1=true", "l3 v4"))
-                .containsExactly("v1 conf change can only have one operation and no transition");
-        assertThat(run("propose-conf-change 1 transition=sudden", "l3")).containsExactly("unknown transition sudden");
+                .containsExactly("a change of the older form has exactly one step, and is never joint");
+        assertThat(run("propose-conf-change 1 transition=sudden", "l3"))
+                .containsExactly("a transition is auto, implicit or explicit, not sudden");
         assertThat(run("propose-conf-change 2", "v4")).isEmpty();
     }
 
@@ -138,8 +141,7 @@ class InteractionEnvironmentTest {
         run("log-level none");
         assertThat(run("process-ready 1")).isEmpty();
         assertThat(run("propose 1 x")).containsExactly("raft proposal dropped");
-        assertThat(run("log-level loud"))
-                .containsExactly("log levels must be either of [DEBUG INFO WARN ERROR FATAL NONE]");
+        assertThat(run("log-level loud")).containsExactly("'loud' is no log level");
     }
 
     @Test

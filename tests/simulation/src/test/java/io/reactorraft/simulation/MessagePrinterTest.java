@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.reactorraft.core.RawNode;
 import io.reactorraft.proto.ConfChange;
 import io.reactorraft.proto.ConfChangeType;
 import io.reactorraft.proto.ConfChangeV2;
@@ -58,12 +57,12 @@ class MessagePrinterTest {
 
     @Test
     void storageWorkNestsItsResponses() {
-        Message response = message(MessageType.MSG_SNAPSHOT, RawNode.APPEND_THREAD, "1")
+        Message response = message(MessageType.MSG_SNAPSHOT, Ids.APPEND_THREAD, "1")
                 .setSnapshot(SnapshotMetadata.newBuilder().setIndex(5).setTerm(2))
                 .addEntries(entry(1, 1, ""))
                 .addEntries(entry(1, 2, ""))
                 .build();
-        assertThat(MessagePrinter.print(message(MessageType.MSG_STORAGE_APPEND, "1", RawNode.APPEND_THREAD)
+        assertThat(MessagePrinter.print(message(MessageType.MSG_STORAGE_APPEND, "1", Ids.APPEND_THREAD)
                         .setTerm(1)
                         .setVote("1")
                         .setCommit(2)
@@ -117,13 +116,14 @@ class MessagePrinterTest {
         assertThat(MessagePrinter.print(entry(EntryType.ENTRY_CONF_CHANGE_V2, ByteString.EMPTY)))
                 .isEqualTo("1/2 EntryConfChangeV2");
         assertThat(MessagePrinter.print(entry(EntryType.ENTRY_CONF_CHANGE_V2, ByteString.copyFromUtf8("?"))))
-                .startsWith("1/2 EntryConfChangeV2 (unreadable: ");
+                .startsWith("1/2 EntryConfChangeV2 (unreadable)");
     }
 
     @Test
     void changesThatAreNoneAreNamed() {
-        assertThatThrownBy(() -> ConfChanges.parse("v")).hasMessage("unknown token v");
-        assertThatThrownBy(() -> ConfChanges.parse("x1")).hasMessage("unknown input: x1");
+        assertThatThrownBy(() -> ConfChanges.parse("v"))
+                .hasMessage("'v' is no step of a change: write v, l, r or u, and an id");
+        assertThatThrownBy(() -> ConfChanges.parse("x1")).hasMessageStartingWith("'x1' is no step");
         assertThatThrownBy(() -> ConfChanges.parse("vx")).hasMessage("not a number: x");
         assertThatThrownBy(() -> ConfChanges.parse("v-1")).hasMessage("must not be negative: -1");
     }
@@ -131,8 +131,8 @@ class MessagePrinterTest {
     @Test
     void addressesAreInBase16() {
         assertThat(Ids.printAddress("10")).isEqualTo("a");
-        assertThat(Ids.printAddress("")).isEqualTo("None");
-        assertThat(Ids.printAddress(RawNode.APPLY_THREAD)).isEqualTo("ApplyThread");
+        assertThat(Ids.printAddress("")).isEqualTo("0");
+        assertThat(Ids.printAddress(Ids.APPLY_THREAD)).isEqualTo("ApplyThread");
     }
 
     @Test
@@ -158,7 +158,8 @@ class MessagePrinterTest {
 
     @Test
     void anUnknownTypeOfMessageIsNamed() {
-        assertThatThrownBy(() -> MessageTypes.parse("MsgNonsense")).hasMessage("unknown message type MsgNonsense");
+        assertThatThrownBy(() -> MessageTypes.parse("MsgNonsense"))
+                .hasMessage("scripts have no message of the type MsgNonsense");
     }
 
     @Test

@@ -18,7 +18,7 @@ class QuorumEnvironmentTest {
     void votersOfBothMajoritiesAreNamedOnce() throws Exception {
         assertThat(run("committed cfg=(1,2) cfgj=(2,3) idx=(10,20,30)")).endsWith("10");
         assertThat(run("committed cfg=(1,2) cfgj=(2,3) idx=(10,20,30,40)"))
-                .containsExactly("error: mismatched input (explicit or _) for voters [1 2 3]: [10, 20, 30, 40]");
+                .containsExactly("there are 3 voters, but 4 values");
     }
 
     @Test
@@ -37,9 +37,9 @@ class QuorumEnvironmentTest {
 
     @Test
     void nonsenseIsNamed() throws Exception {
-        assertThat(run("vote cfg=(1) votes=(x)")).containsExactly("unknown vote: x");
+        assertThat(run("vote cfg=(1) votes=(x)")).containsExactly("a vote is y, n or _");
         assertThat(run("committed cfg=(x)")).containsExactly("not a number: x");
-        assertThat(run("elect")).containsExactly("unknown command: elect");
+        assertThat(run("elect")).containsExactly("this kind of script has no command 'elect'");
     }
 
     private static List<String> run(String directive) throws ScriptFormatException {

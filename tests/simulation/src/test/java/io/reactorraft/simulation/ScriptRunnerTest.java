@@ -128,11 +128,6 @@ class ScriptRunnerTest {
                         can't apply simple config change in joint config
 
                         leave-joint
-                        v4
-                        ----
-                        this command takes no input
-
-                        leave-joint
                         ----
                         voters=(2) learners=(3)
                         2: StateProbe match=0 next=1
@@ -140,7 +135,7 @@ class ScriptRunnerTest {
 
                         campaign 1
                         ----
-                        unknown command
+                        this kind of script has no command 'campaign'
                         """))).isEmpty();
     }
 

@@ -62,17 +62,9 @@ class ScriptTest {
     }
 
     @Test
-    void parenthesesNest() throws Exception {
-        assertThat(only("cmd e=(a + (b, c), d) f=\n----\n").arguments())
-                .containsExactly(new Argument("e", List.of("a + (b, c)", "d")), new Argument("f", List.of("")));
-    }
-
-    @Test
-    void subtestsOnlyGroup() throws Exception {
-        assertThat(Script.parse("f", "subtest one\n\ncmd\n----\nok\n\nsubtest end\n")
-                        .directives())
-                .extracting(Directive::command)
-                .containsExactly("cmd");
+    void aValueMayBeEmpty() throws Exception {
+        assertThat(only("cmd e=(a + b, d) f=\n----\n").arguments())
+                .containsExactly(new Argument("e", List.of("a + b", "d")), new Argument("f", List.of("")));
     }
 
     @Test

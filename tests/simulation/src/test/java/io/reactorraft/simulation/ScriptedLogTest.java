@@ -43,8 +43,8 @@ class ScriptedLogTest {
         assertThat(log.term(3)).isEqualTo(1);
         assertThat(log.term(2)).isEqualTo(LogView.UNKNOWN_TERM);
         assertThat(log.all()).extracting(Entry::getIndex).containsExactly(4L, 5L);
-        assertThatThrownBy(() -> log.compact(3)).hasMessage("requested index is unavailable due to compaction");
-        assertThatThrownBy(() -> log.compact(6)).hasMessage("compact 6 is out of bound lastindex(5)");
+        assertThatThrownBy(() -> log.compact(3)).hasMessage("the log has no entry 3, only 4 to 5");
+        assertThatThrownBy(() -> log.compact(6)).hasMessage("the log has no entry 6, only 4 to 5");
     }
 
     @Test
@@ -60,7 +60,7 @@ class ScriptedLogTest {
 
     @Test
     void aGapIsRefused() {
-        assertThatThrownBy(() -> log.append(entries(1, 2, 3))).hasMessage("missing log entry [last: 0, append at: 2]");
+        assertThatThrownBy(() -> log.append(entries(1, 2, 3))).hasMessage("entry 2 would leave a gap after entry 0");
     }
 
     @Test
@@ -71,9 +71,6 @@ class ScriptedLogTest {
         assertThat(log.firstIndex()).isEqualTo(10);
         assertThat(log.lastIndex()).isEqualTo(9);
         assertThat(log.term(9)).isEqualTo(3);
-        assertThatThrownBy(() ->
-                        log.install(SnapshotMetadata.newBuilder().setIndex(9).build()))
-                .hasMessage("requested index is older than the existing snapshot");
     }
 
     private static List<Entry> entries(long term, long from, long to) {

@@ -31,8 +31,8 @@ class SeededBugPatchesTest {
         Files.writeString(folder.resolve("X01-moved.patch"), """
                 X01: changes what is not there
 
-                --- a/reactor-raft/src/main/java/io/reactorraft/core/Ticks.java
-                +++ b/reactor-raft/src/main/java/io/reactorraft/core/Ticks.java
+                --- a/reactor-raft/src/main/java/io/reactorraft/core/Countdown.java
+                +++ b/reactor-raft/src/main/java/io/reactorraft/core/Countdown.java
                 @@ -1,3 +1,3 @@
                  nothing like this
                 -stands in the file
@@ -43,6 +43,6 @@ class SeededBugPatchesTest {
         CoreSources sources = CoreSources.read(SOURCES);
         assertThatThrownBy(() -> sources.with(bug))
                 .isInstanceOf(BugException.class)
-                .hasMessageContaining("X01: does not fit io/reactorraft/core/Ticks.java");
+                .hasMessageContaining("X01: does not fit io/reactorraft/core/Countdown.java");
     }
 }

@@ -29,7 +29,7 @@ class SeededBugsTest {
                 .isEmpty();
     }
 
-    /** C04 takes lines out of a file whose last lines the reference changes. */
+    /** C04 takes a line out of a file that the reference changes, too. */
     @Test
     void theReferenceFitsASourceThatABugHasShortened() throws Exception {
         SeededBug shortening = SeededBug.readAll(PATCHES).stream()

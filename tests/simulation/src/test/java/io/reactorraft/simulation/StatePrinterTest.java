@@ -2,14 +2,14 @@ package io.reactorraft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
+import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.core.RaftRole;
-import io.reactorraft.core.ReadState;
 import io.reactorraft.core.Ready;
 import io.reactorraft.core.SoftState;
 import io.reactorraft.core.Status;
 import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.core.Status.ProgressState;
+import io.reactorraft.core.Write;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
@@ -19,32 +19,32 @@ import io.reactorraft.proto.SnapshotMetadata;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class StatePrinterTest {
 
     @Test
     void aReadyPrintsItsPartsInOrder() {
-        Ready ready = new Ready(
-                new SoftState("2", RaftRole.FOLLOWER),
-                HardState.newBuilder().setTerm(3).setVote("2").setCommit(4).build(),
-                List.of(new ReadState(4, ByteString.copyFromUtf8("ab")), new ReadState(5, ByteString.EMPTY)),
-                List.of(entry(5)),
+        Write write = new Write(
+                1,
                 SnapshotMetadata.newBuilder().setIndex(2).setTerm(1).build(),
-                List.of(entry(3), entry(4)),
-                List.of(Message.newBuilder()
-                        .setType(MessageType.MSG_HEARTBEAT)
-                        .setFrom("1")
-                        .setTo("2")
-                        .build()),
+                HardState.newBuilder().setTerm(3).setVote("2").setCommit(4).build(),
+                List.of(entry(5)),
                 List.of(),
                 true);
+        Ready ready =
+                ready(new SoftState("2", RaftRole.FOLLOWER), write, new ApplyBatch(3, 4, List.of(entry(3), entry(4))));
+        Message heartbeat = Message.newBuilder()
+                .setType(MessageType.MSG_HEARTBEAT)
+                .setFrom("1")
+                .setTo("2")
+                .build();
 
-        assertThat(StatePrinter.print(ready)).isEqualTo("""
+        assertThat(StatePrinter.print(ready, List.of(heartbeat))).isEqualTo("""
                         Ready MustSync=true:
                         Lead:2 State:StateFollower
                         HardState Term:3 Vote:2 Commit:4
-                        ReadStates [{4 [97 98]} {5 []}]
                         Entries:
                         1/5 EntryNormal ""
                         Snapshot Index:2 Term:1 ConfState:Voters:[] VotersOutgoing:[] Learners:[] LearnersNext:[] AutoLeave:false
@@ -52,32 +52,24 @@ class StatePrinterTest {
                         1/3 EntryNormal ""
                         1/4 EntryNormal ""
                         Messages:
-                        1->2 MsgHeartbeat Term:0 Log:0/0
-                        """);
+                        1->2 MsgHeartbeat Term:0 Log:0/0""");
     }
 
     @Test
     void aReadyWithNothingInItSaysSo() {
-        Ready empty = new Ready(null, null, List.of(), List.of(), null, List.of(), List.of(), List.of(), false);
-
-        assertThat(StatePrinter.print(empty)).isEqualTo("<empty Ready>");
+        assertThat(StatePrinter.print(ready(null, null, null), List.of())).isEqualTo("<empty Ready>");
     }
 
     @Test
     void aVoteThatWasNotCastIsNotPrinted() {
-        Ready ready = new Ready(
-                new SoftState("", RaftRole.PRE_CANDIDATE),
-                HardState.newBuilder().setTerm(3).build(),
-                List.of(),
-                List.of(),
-                null,
-                List.of(),
-                List.of(),
-                List.of(),
-                false);
+        Write write = new Write(1, null, HardState.newBuilder().setTerm(3).build(), List.of(), List.of(), false);
 
-        assertThat(StatePrinter.print(ready))
-                .isEqualTo("Ready MustSync=false:\nLead:0 State:StatePreCandidate\nHardState Term:3 Commit:0\n");
+        assertThat(StatePrinter.print(ready(new SoftState("", RaftRole.PRE_CANDIDATE), write, null), List.of()))
+                .isEqualTo("Ready MustSync=false:\nLead:0 State:StatePreCandidate\nHardState Term:3 Commit:0");
+    }
+
+    private static Ready ready(@Nullable SoftState state, @Nullable Write write, @Nullable ApplyBatch committed) {
+        return new Ready(state, List.of(), write, committed, List.of(), List.of());
     }
 
     @Test

@@ -64,7 +64,7 @@ public final class CoreCluster {
                 group.story().violation());
     }
 
-    /** A majority is enough, whatever state the faults have left it in: "all of the others may fail" (§5.2, §5.3). */
+    /** A majority is enough, whatever state the faults have left it in, and even if all other members are down (§5.2, §5.3). */
     private void checkMajority() {
         group.mend();
         List<String> absent = over() ? List.of() : standing.dispensable(group.dice());
@@ -156,7 +156,7 @@ public final class CoreCluster {
     }
 
     private boolean isWell() {
-        // "It is now safe for the leader to create a log entry describing C-new" (§6), unless it was told to wait.
+        // The leader ends the joint phase by itself (§6), unless it was told to wait.
         return standing.allCaughtUp() && !standing.latest().getAutoLeave();
     }
 

@@ -35,7 +35,7 @@ class RunLoopTest {
     private final Scheduler scheduler = Schedulers.newSingle("loop", true);
     private final MemoryLog log = new MemoryLog(scheduler, "n1");
     private final RawNode core = new RawNode(
-            CoreConfig.builder("n1").asyncStorageWrites(true).build(),
+            CoreConfig.builder("n1").build(),
             log,
             HardState.getDefaultInstance(),
             ConfState.newBuilder()

@@ -9,10 +9,12 @@ import io.reactorraft.MemoryLog;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.TestContext;
+import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.core.CoreConfig;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
+import io.reactorraft.core.Write;
 import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.Genesis;
@@ -231,11 +233,19 @@ class MembershipChangesTest {
     private void settle() {
         while (core.hasReady()) {
             Ready ready = core.ready();
-            HardState state = ready.hardState();
-            log.append("default", state == null ? log.hardState("default") : state, ready.entries())
-                    .subscribe();
-            time.advanceTimeBy(Duration.ofSeconds(1));
-            core.advance();
+            Write write = ready.write();
+            if (write != null) {
+                HardState state = write.hardState();
+                log.append("default", state == null ? log.hardState("default") : state, write.entries())
+                        .subscribe();
+                time.advanceTimeBy(Duration.ofSeconds(1));
+                write.releases().forEach(core::step); // it refuses those to others
+                core.written(write.number());
+            }
+            ApplyBatch committed = ready.committed();
+            if (committed != null) {
+                core.applied(committed.last());
+            }
         }
     }
 }

@@ -55,7 +55,7 @@ final class LoggedConfigurations {
         }
     }
 
-    /** "There would be no point where two majorities could decide independently" (§6): by joint consensus, or one by one. */
+    /** Two majorities must never be able to decide apart (§6). So voters change through a joint phase, or one by one. */
     private void checkOverlap(long index, ConfState from, ConfState to) {
         boolean fromJoint = from.getVotersOutgoingCount() > 0;
         boolean toJoint = to.getVotersOutgoingCount() > 0;

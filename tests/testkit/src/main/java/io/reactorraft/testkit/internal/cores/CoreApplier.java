@@ -1,9 +1,9 @@
 package io.reactorraft.testkit.internal.cores;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
-import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.testkit.internal.world.Outcomes;
 import io.reactorraft.testkit.internal.world.SimulatedDisk;
@@ -52,31 +52,31 @@ final class CoreApplier {
         });
     }
 
-    /** Applies the entries of the message or, where it has none, the range that it names. */
-    void apply(Message work) {
+    /** Applies the entries, and reads them from the log if they are not in memory. */
+    void apply(ApplyBatch work) {
         inOrder(() -> {
-            if (work.getEntriesCount() > 0 || work.getCommit() == 0) {
-                node.applied(applied(work.getEntriesList()), work.getResponsesList());
+            if (!work.entries().isEmpty()) {
+                node.applied(applied(work.entries()), work);
             } else {
                 readOn(work);
             }
         });
     }
 
-    private void readOn(Message work) {
+    private void readOn(ApplyBatch work) {
         reading = true;
-        long from = Math.max(work.getIndex(), machine.appliedIndex() + 1);
-        disk.read(CoreNode.GROUP, from, work.getCommit() + 1, 0)
+        long from = Math.max(work.first(), machine.appliedIndex() + 1);
+        disk.read(CoreNode.GROUP, from, work.last() + 1, 0)
                 .subscribe(
                         entries -> lane.schedule(() -> delivered(work, entries)),
                         error -> lane.schedule(() -> missed(work, error)));
     }
 
     /** A snapshot has taken the place of these entries since they were handed out; it is the next thing to be restored. */
-    private void missed(Message work, Throwable error) {
+    private void missed(ApplyBatch work, Throwable error) {
         if (error instanceof IndexOutOfBoundsException
-                && disk.snapshotMark(CoreNode.GROUP).getIndex() >= work.getCommit()) {
-            node.applied(List.of(), work.getResponsesList());
+                && disk.snapshotMark(CoreNode.GROUP).getIndex() >= work.last()) {
+            node.applied(List.of(), work);
             goOn();
         } else {
             node.diskFailed(error);
@@ -90,14 +90,14 @@ final class CoreApplier {
         }
     }
 
-    private void delivered(Message work, List<Entry> entries) {
+    private void delivered(ApplyBatch work, List<Entry> entries) {
         List<Entry> changes = applied(entries);
-        if (machine.appliedIndex() < work.getCommit()) {
-            node.applied(changes, List.of());
+        if (machine.appliedIndex() < work.last()) {
+            node.applied(changes, null);
             readOn(work);
             return;
         }
-        node.applied(changes, work.getResponsesList());
+        node.applied(changes, work);
         goOn();
     }
 

@@ -2,12 +2,14 @@ package io.reactorraft.testkit.internal.cores;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.core.CoreConfig;
 import io.reactorraft.core.LogRead;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
 import io.reactorraft.core.StepOutcome;
+import io.reactorraft.core.Write;
 import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
@@ -33,14 +35,15 @@ import io.reactorraft.testkit.internal.world.VirtualTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * A core and just enough around it to carry out what it wants: one start of one process. Half of the starts use
- * asynchronous storage writes, the others the plain mode.
+ * A core and just enough around it to carry out what it wants: one start of one process.
  *
  * <p>What the runtime does not offer yet, or keeps within limits, is all used here: membership changes, learners,
  * snapshots, transfers, tiny limits, forwarded reads.
@@ -57,7 +60,6 @@ public final class CoreNode implements Transport.Receiver {
     private final SimulatedTransport transport;
     private final RawNode core;
     private final CoreMachine machine = new CoreMachine();
-    private final boolean async;
     private final VirtualScheduler applyThread;
     private final Scheduler.Worker loopLane;
     private final CoreApplier applier;
@@ -65,7 +67,6 @@ public final class CoreNode implements Transport.Receiver {
     private final CoreLease lease;
     private final CoreWatch watch;
     private final List<ConfState> configurations = new ArrayList<>();
-    private boolean busy; // plain mode: a Ready is being carried out
     private boolean turning;
     private boolean snapshotWanted; // by a follower for whom there is none
 
@@ -96,9 +97,7 @@ public final class CoreNode implements Transport.Receiver {
         this.around = around;
         this.process = process;
         this.disk = disk;
-        this.async = dice.permille(500);
         disk.belongsTo(process);
-        disk.keepsAllInMemory(!async);
         this.transport = network.transport(id, process);
         this.applyThread = new VirtualScheduler(around.time, process, dice);
         this.loopLane = new VirtualScheduler(around.time, process, dice).createWorker();
@@ -111,7 +110,7 @@ public final class CoreNode implements Transport.Receiver {
         this.lease = new CoreLease(core, process);
         this.requests = new CoreRequests(id, core, machine, around.outcomes);
         this.applier = new CoreApplier(this, around, disk, machine, requests, applyThread.createWorker());
-        this.watch = new CoreWatch(id, core, disk.log(GROUP), around.story, around.rules, async);
+        this.watch = new CoreWatch(id, core, disk.log(GROUP), around.story, around.rules);
         keep(mark.getConfState());
     }
 
@@ -128,7 +127,6 @@ public final class CoreNode implements Transport.Receiver {
                 .checkQuorum(around.rules.checkQuorum)
                 .leases(around.rules.leases)
                 .proposalForwarding(false)
-                .asyncStorageWrites(async)
                 .seed(dice.nextLong())
                 .build();
     }
@@ -302,7 +300,7 @@ public final class CoreNode implements Transport.Receiver {
             return; // what was handed on came back at once: the outer turn goes on with it
         }
         turning = true;
-        while (!busy && core.hasReady()) {
+        while (core.hasReady()) {
             carryOut(core.ready());
         }
         turning = false;
@@ -313,84 +311,52 @@ public final class CoreNode implements Transport.Receiver {
         ready.logReads().forEach(this::read);
         ready.readStates().forEach(requests::confirmed);
         requests.answerReads();
-        if (async) {
-            for (Message message : ready.messages()) {
-                switch (message.getTo()) {
-                    case RawNode.APPEND_THREAD -> append(message);
-                    case RawNode.APPLY_THREAD -> applier.apply(message);
-                    default -> send(message);
-                }
-            }
-        } else {
-            carryOutPlain(ready);
+        ready.messages().forEach(this::send);
+        Write write = ready.write();
+        if (write != null) {
+            append(write);
+        }
+        ApplyBatch committed = ready.committed();
+        if (committed != null) {
+            applier.apply(committed);
         }
     }
 
-    /** Plain mode: persist, then send, then apply, then advance. */
-    private void carryOutPlain(Ready ready) {
-        busy = true;
-        SnapshotMetadata snapshot = ready.snapshot();
-        HardState hard = ready.hardState();
-        Mono<Void> installed = snapshot == null ? Mono.empty() : disk.mark(GROUP, snapshot);
-        Mono<Void> written = hard == null && ready.entries().isEmpty()
-                ? Mono.empty()
-                : disk.append(GROUP, hard == null ? HardState.getDefaultInstance() : hard, ready.entries());
-        installed.then(written).subscribe(nothing -> {}, this::diskFailed, () -> {
-            ready.messages().forEach(this::send);
-            applier.inOrder(() -> {
-                if (snapshot != null) {
-                    applier.restore(snapshot);
-                }
-                List<Entry> changes = applier.applied(ready.committedEntries());
-                loopLane.schedule(() -> turn(() -> {
-                    changes.forEach(this::applyChange);
-                    core.advance();
-                    busy = false;
-                }));
-            });
-        });
-    }
-
-    private void append(Message work) {
-        boolean stateless = work.getTerm() == 0 && work.getCommit() == 0;
-        HardState hard = stateless
-                ? HardState.getDefaultInstance()
-                : HardState.newBuilder()
-                        .setTerm(work.getTerm())
-                        .setVote(work.getVote())
-                        .setCommit(work.getCommit())
-                        .build();
-        if (work.hasSnapshot()) {
-            disk.mark(GROUP, work.getSnapshot())
-                    .subscribe(
-                            nothing -> {},
-                            this::diskFailed,
-                            () -> applier.inOrder(() -> applier.restore(work.getSnapshot())));
+    private void append(Write write) {
+        SnapshotMetadata snapshot = write.snapshot();
+        if (snapshot != null) {
+            disk.mark(GROUP, snapshot)
+                    .subscribe(nothing -> {}, this::diskFailed, () -> applier.inOrder(() -> applier.restore(snapshot)));
         }
-        disk.append(GROUP, hard, work.getEntriesList()).subscribe(nothing -> {}, this::diskFailed, () -> {
-            if (work.hasSnapshot()) {
-                applier.inOrder(() -> respond(work)); // behind the restoring
+        HardState hard = Objects.requireNonNullElse(write.hardState(), HardState.getDefaultInstance());
+        disk.append(GROUP, hard, write.entries()).subscribe(nothing -> {}, this::diskFailed, () -> {
+            if (snapshot != null) {
+                applier.inOrder(() -> written(write)); // behind the restoring
             } else {
-                respond(work);
+                written(write);
             }
         });
     }
 
-    private void respond(Message work) {
-        for (Message response : work.getResponsesList()) {
-            if (response.getTo().equals(id)) {
-                loopLane.schedule(() -> turn(() -> core.step(response)));
+    private void written(Write write) {
+        for (Message message : write.releases()) {
+            if (message.getTo().equals(id)) {
+                loopLane.schedule(() -> turn(() -> core.step(message)));
             } else {
-                send(response);
+                send(message);
             }
         }
+        loopLane.schedule(() -> turn(() -> core.written(write.number())));
     }
 
-    /** The apply thread is done with these, all of what these responses wait for. */
-    void applied(List<Entry> changes, List<Message> responses) {
+    /** The apply thread has come past these changes. {@code finished} are the committed entries that it is done with, if there are any. */
+    void applied(List<Entry> changes, @Nullable ApplyBatch finished) {
         loopLane.schedule(() -> turn(() -> {
             changes.forEach(this::applyChange);
-            responses.forEach(core::step);
+            if (finished != null && core.applied(finished.last()) != StepOutcome.TAKEN) {
+                around.story.violation(
+                        id + " does not know that it has handed out the entries up to " + finished.last());
+            }
         }));
     }
 

@@ -5,6 +5,7 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
 import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.core.Status.ProgressState;
+import io.reactorraft.core.Write;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
@@ -32,7 +33,6 @@ final class CoreWatch {
     private final DurableLog disk;
     private final Story story;
     private final boolean checkQuorum;
-    private final boolean async;
     private final LeaderWatch leading;
     private long ticks;
     private long leaderHeard;
@@ -47,13 +47,12 @@ final class CoreWatch {
             Long.MAX_VALUE; // the first index at which the core was sent another entry than the disk's
     private long replacedBy; // that entry's term
 
-    CoreWatch(String id, RawNode core, DurableLog disk, Story story, CoreNode.Rules rules, boolean async) {
+    CoreWatch(String id, RawNode core, DurableLog disk, Story story, CoreNode.Rules rules) {
         this.id = id;
         this.core = core;
         this.disk = disk;
         this.story = story;
         this.checkQuorum = rules.checkQuorum();
-        this.async = async;
         this.leading = new LeaderWatch(id, core, disk, story, checkQuorum);
         seenTerm = core.term();
         seenCommit = core.commitIndex();
@@ -167,8 +166,8 @@ final class CoreWatch {
 
     private void voteRequested(Message request, long term, boolean follows) {
         boolean wanted = !request.getContext().isEmpty();
-        // "If a server receives a RequestVote request within the minimum election timeout of hearing from a current
-        // leader, it does not update its term or grant its vote" (§6), unless that leader wants it so.
+        // A node that has just heard its leader gives a candidate neither its vote nor a new term (§6), unless that
+        // leader wants the election.
         boolean protects = checkQuorum && follows && !wanted && ticks - leaderHeard < ELECTION_TICKS - 1;
         check(
                 !protects || term == core.term(),
@@ -186,7 +185,7 @@ final class CoreWatch {
                         + ", which is the first to ask for it and has all that is needed");
     }
 
-    /** "Candidate's log is at least as up-to-date as receiver's log" (figure 2); false where only the core knows. */
+    /** Whether the candidate's log is not behind this node's log (§5.4.1). It is false if only the core knows. */
     private boolean isUpToDate(Message request) {
         long last = core.lastIndex();
         if (last != handedIndex) {
@@ -198,23 +197,24 @@ final class CoreWatch {
 
     /** What the core wants done, before any of it is. */
     void handed(Ready ready) {
-        List<Entry> entries = ready.entries();
+        Write write = ready.write();
+        List<Entry> entries = write == null ? List.of() : write.entries();
         if (!entries.isEmpty()) {
             Entry last = entries.get(entries.size() - 1);
             handedIndex = last.getIndex();
             handedTerm = last.getTerm();
         }
         check(
-                snapshot <= core.appliedIndex() || ready.committedEntries().isEmpty(),
+                snapshot <= core.appliedIndex() || ready.committed() == null,
                 () -> id + " hands out entries to apply while the snapshot of " + snapshot + " is not installed");
-        SnapshotMetadata installing = ready.snapshot();
+        SnapshotMetadata installing = write == null ? null : write.snapshot();
         if (installing != null) {
             snapshot = installing.getIndex();
         }
-        for (Entry entry : ready.entries()) {
+        for (Entry entry : entries) {
             appended(entry);
         }
-        if (async && core.role() == RaftRole.LEADER) {
+        if (core.role() == RaftRole.LEADER) {
             ready.messages().stream()
                     .filter(message -> message.getType() == MessageType.MSG_TIMEOUT_NOW)
                     .forEach(leading::handsOver);
@@ -226,8 +226,7 @@ final class CoreWatch {
             lastChange = 0;
         }
         if (isChange(entry)) {
-            // One at a time: "the leader must not append another change until the previous one is applied" (thesis
-            // §4.1).
+            // A leader appends a change only after the change before it is applied (thesis §4.1).
             check(
                     core.role() != RaftRole.LEADER
                             || entry.getTerm() != core.term()

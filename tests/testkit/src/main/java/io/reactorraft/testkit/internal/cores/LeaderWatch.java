@@ -71,7 +71,7 @@ final class LeaderWatch {
         graceFrom = ticks;
     }
 
-    /** "A leader ... steps down if an election timeout elapses without a successful round of heartbeats" (thesis §6.2). */
+    /** A leader that no majority has answered for an election timeout must step down (thesis §6.2). */
     private void checkOffice(ConfState members, long ticks) {
         Predicate<String> present =
                 member -> member.equals(id) || ticks - heard.getOrDefault(member, graceFrom) <= MOST_SILENT_TICKS;
@@ -87,7 +87,7 @@ final class LeaderWatch {
         return voters.isEmpty() || voters.stream().filter(counts).count() > voters.size() / 2;
     }
 
-    /** "If there exists an N such that N > commitIndex, ...: set commitIndex = N" (figure 2): at once, unless promises last. */
+    /** A leader commits an entry of its term as soon as a majority has it (figure 2), unless promises last. */
     private void checkCommit(Status status) {
         ConfState members = status.confState();
         if (!members.getVotersList().contains(id)
@@ -118,7 +118,7 @@ final class LeaderWatch {
         return matched[(matched.length - 1) / 2];
     }
 
-    /** "If leadership transfer does not complete after about an election timeout, the prior leader aborts" (§3.10). */
+    /** A leader gives a transfer up after about an election timeout (thesis §3.10). */
     private void checkTransfer(Status status, long ticks) {
         if (!status.transferee().equals(transferee)) {
             transferee = status.transferee();
@@ -171,7 +171,7 @@ final class LeaderWatch {
                 () -> id + " lets " + member + " wait for a snapshot, which has all up to " + progress.match());
     }
 
-    /** The transferee is told to campaign: "the prior leader fully updates the target server's log" first (§3.10). */
+    /** The transferee is told to campaign, and must have the leader's whole log by then (thesis §3.10). */
     void handsOver(Message timeoutNow) {
         PeerProgress progress = core.status().progress().get(timeoutNow.getTo());
         check(

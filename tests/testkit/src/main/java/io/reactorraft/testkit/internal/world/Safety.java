@@ -106,7 +106,7 @@ public final class Safety {
                 from > log.commit,
                 () -> id + " replaces entry " + from + ", which it knows to be committed (commit " + log.commit + ")");
         if (from <= log.last()) {
-            // "A leader never overwrites or deletes entries in its log; it only appends" (figure 3).
+            // Leader Append-Only (figure 3): a leader's log only grows.
             check(
                     log.ledTerm != term,
                     () -> id + " leads term " + term + " and truncates its own" + " log from " + from);
@@ -126,8 +126,8 @@ public final class Safety {
     }
 
     /**
-     * "If two logs contain an entry with the same index and term, then the logs are identical in all entries up through
-     * the given index" (figure 3): by induction, if what stands before it is the same everywhere too.
+     * Log Matching (figure 3): logs that agree in the index and term of one entry agree in all entries before it. That follows by
+     * induction if the entry before it is the same everywhere too.
      */
     private void match(String id, Entry entry, long previousTerm) {
         Known known = new Known(entry, previousTerm);
@@ -147,7 +147,7 @@ public final class Safety {
                 state.getCommit() <= log.last(),
                 () -> id + " commits " + state.getCommit() + ", beyond its last index " + log.last());
         if (!state.getVote().isEmpty()) {
-            // "Each server will vote for at most one candidate in a given term" (§5.2).
+            // A node has one vote in a term (§5.2).
             boolean first = state.getTerm() > log.term || log.vote.isEmpty();
             check(
                     first || log.vote.equals(state.getVote()),
@@ -186,10 +186,7 @@ public final class Safety {
         story.tell(id, log.commit, log.term, () -> "commits up to " + log.commit + " in term " + log.term);
     }
 
-    /**
-     * "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and log[N].term == currentTerm"
-     * (figure 2).
-     */
+    /** A leader may commit only an entry of its own term that a majority holds (figure 2). */
     private void checkCommitRule(String id, HandedLog log, long commit) {
         long term = log.knownTermAt(commit);
         check(
@@ -344,12 +341,12 @@ public final class Safety {
             checkCompleteness(id, term);
             checkElection(id, term);
         } else {
-            // "At most one leader can be elected in a given term" (figure 3).
+            // Election Safety (figure 3): no term has two leaders.
             check(known.equals(id), () -> "election safety: both " + known + " and " + id + " lead term " + term);
         }
     }
 
-    /** "A candidate wins an election if it receives votes from a majority of the servers" (§5.2), and votes are durable. */
+    /** A leader needs the votes of a majority (§5.2), and votes are durable. */
     private void checkElection(String id, long term) {
         // Or it would forget that it leads, and could be elected in the same term once more.
         check(
@@ -375,10 +372,7 @@ public final class Safety {
                 || (durable.getTerm() == term && durable.getVote().equals(id));
     }
 
-    /**
-     * "If a log entry is committed in a given term, then that entry will be present in the logs of the leaders for all
-     * higher-numbered terms" (figure 3).
-     */
+    /** Leader Completeness (figure 3): every leader has all entries that were committed in earlier terms. */
     private void checkCompleteness(String id, long term) {
         HandedLog log = log(id);
         for (int i = (int) log.base; i < committed.size(); i++) {

@@ -42,8 +42,7 @@ public final class SimulatedDisk implements LogStore {
     private final Map<String, Long> lastConfigurations = new LinkedHashMap<>();
     private final Map<String, DurableLog> neverSynced = new LinkedHashMap<>();
     private final ArrayDeque<Work> queued = new ArrayDeque<>();
-    private final long fewInMemory;
-    private long inMemoryEntries;
+    private final long inMemoryEntries;
     private List<Work> underWay = List.of();
     private @Nullable Incarnation owner;
     private long opened;
@@ -78,8 +77,7 @@ public final class SimulatedDisk implements LogStore {
         this.time = time;
         this.dice = dice;
         this.safety = safety;
-        this.fewInMemory = dice.permille(300) ? dice.below(4) : dice.below(400);
-        this.inMemoryEntries = fewInMemory;
+        this.inMemoryEntries = dice.permille(300) ? dice.below(4) : dice.below(400);
     }
 
     // --------------------------------------------------------------------------------------------------- its faults
@@ -211,14 +209,6 @@ public final class SimulatedDisk implements LogStore {
         underWay = List.of();
         queued.clear();
         logs.values().forEach(log -> log.forgetBelow(log.lastIndex() + 1));
-    }
-
-    /** Nothing has to be read while this is on, for those who cannot. */
-    public void keepsAllInMemory(boolean on) {
-        inMemoryEntries = on ? Integer.MAX_VALUE : fewInMemory;
-        if (on) {
-            logs.values().forEach(log -> log.forgetBelow(0));
-        }
     }
 
     // ------------------------------------------------------------------------------------------------------ LogStore

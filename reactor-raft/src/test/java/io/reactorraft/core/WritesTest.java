@@ -18,43 +18,41 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Asynchronous storage writes: what leaves when, and what answers may say. */
-class AsyncStorageTest {
+/** The work for the disk and for the state machine: what leaves when, and what a report makes durable. */
+class WritesTest {
 
     private static TestNode node(UnaryOperator<CoreConfig.Builder> options) {
-        return new TestNode(
-                "n1",
-                PaperNodes.THREE,
-                config -> options.apply(config.preVote(false).asyncStorageWrites(true)));
+        return new TestNode("n1", PaperNodes.THREE, config -> options.apply(config.preVote(false)));
     }
 
-    private static Message work(Ready ready, String thread) {
-        return ready.messages().stream()
-                .filter(message -> message.getTo().equals(thread))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no work for " + thread + " in " + ready));
+    private static Write write(TestNode node) {
+        return Objects.requireNonNull(node.raw().ready().write(), "no write");
+    }
+
+    private static List<Entry> committedIn(Ready ready) {
+        ApplyBatch committed = ready.committed();
+        return committed == null ? List.of() : committed.entries();
     }
 
     @Test
     void theWorkForTheLogHoldsAllThatIsToBeDurableAndWhatWaitsForIt() {
         TestNode node = node(config -> config.groupId("orders"));
         node.raw().step(append("n2", "n1", 3, after(0, 0), 1, 3, 3));
-        Ready ready = node.raw().ready();
-        assertThat(ready.mustSync()).isTrue();
-        Message work = work(ready, RawNode.APPEND_THREAD);
-        assertThat(work.getType()).isEqualTo(MessageType.MSG_STORAGE_APPEND);
-        assertThat(work.getGroupId()).isEqualTo("orders");
-        assertThat(work.getTerm()).isEqualTo(3);
-        assertThat(work.getCommit()).isEqualTo(1);
-        assertThat(work.getEntriesList()).isEqualTo(ready.entries()).hasSize(2);
-        assertThat(work.getResponsesList())
-                .extracting(Message::getType)
-                .containsExactly(MessageType.MSG_APPEND_RESPONSE, MessageType.MSG_STORAGE_APPEND_RESPONSE);
-        assertThat(work.getResponses(0).getTo()).isEqualTo("n2");
-        assertThat(work.getResponses(1).getTo()).isEqualTo("n1");
+        Write write = write(node);
+        assertThat(write.needsSync()).isTrue();
+        assertThat(write.hardState())
+                .isEqualTo(HardState.newBuilder().setTerm(3).setCommit(1).build());
+        assertThat(write.entries()).isEqualTo(entries(1, 3, 3));
+        assertThat(write.releases())
+                .containsExactly(acknowledge("n1", "n2", 3, 2).toBuilder()
+                        .setGroupId("orders")
+                        .build());
     }
 
     @Test
@@ -65,9 +63,9 @@ class AsyncStorageTest {
         leader.raw().step(Messages.voted("n2", "n1", 1, true));
         Ready ready = leader.raw().ready();
         all.addAll(ready.messages());
-        ready.messages().forEach(message -> all.addAll(message.getResponsesList()));
+        all.addAll(Objects.requireNonNull(ready.write()).releases());
         assertThat(all)
-                .hasSizeGreaterThan(5)
+                .hasSize(5)
                 .allSatisfy(message -> assertThat(message.getGroupId()).isEqualTo("orders"));
     }
 
@@ -77,9 +75,9 @@ class AsyncStorageTest {
         node.raw().step(append("n2", "n1", 3, after(0, 0), 0, 3));
         node.settle();
         node.raw().step(Messages.heartbeat("n2", "n1", 3, 1));
-        Ready ready = node.raw().ready();
-        assertThat(ready.hardState()).isNotNull();
-        assertThat(ready.mustSync()).isFalse();
+        Write write = write(node);
+        assertThat(write.hardState()).isNotNull();
+        assertThat(write.needsSync()).isFalse();
     }
 
     @Test
@@ -87,9 +85,12 @@ class AsyncStorageTest {
         TestNode node = node(config -> config);
         node.raw().step(append("n2", "n1", 1, after(0, 0), 0, 1));
         List<Message> sent = new ArrayList<>();
-        assertThat(node.takeReady(sent).entries()).hasSize(1);
+        assertThat(Objects.requireNonNull(node.takeReady(sent).write()).entries())
+                .hasSize(1);
         node.raw().step(append("n2", "n1", 1, after(1, 1), 0, 1));
-        assertThat(node.takeReady(sent).entries()).extracting(Entry::getIndex).containsExactly(2L);
+        assertThat(Objects.requireNonNull(node.takeReady(sent).write()).entries())
+                .extracting(Entry::getIndex)
+                .containsExactly(2L);
         assertThat(only(sent, MessageType.MSG_APPEND_RESPONSE)).isEmpty();
         node.doAppendWork(sent);
         assertThat(single(sent, MessageType.MSG_APPEND_RESPONSE, "n2").getIndex())
@@ -102,10 +103,10 @@ class AsyncStorageTest {
         TestNode node = node(config -> config);
         node.raw().step(append("n2", "n1", 1, after(0, 0), 1, 1));
         Ready ready = node.takeReady(new ArrayList<>());
-        assertThat(ready.committedEntries()).isEmpty();
+        assertThat(committedIn(ready)).isEmpty();
         assertThat(node.raw().hasReady()).isFalse();
         node.doAppendWork(new ArrayList<>());
-        assertThat(node.takeReady(new ArrayList<>()).committedEntries()).hasSize(1);
+        assertThat(committedIn(node.takeReady(new ArrayList<>()))).hasSize(1);
     }
 
     /** The same where the entry before it is durable already. */
@@ -113,25 +114,23 @@ class AsyncStorageTest {
     void whatIsDurableIsAppliedWithoutWhatIsNot() {
         TestNode node = node(config -> config);
         node.raw().step(append("n2", "n1", 1, after(0, 0), 0, 1));
-        Message first = work(node.raw().ready(), RawNode.APPEND_THREAD);
+        Write first = write(node);
         node.raw().step(append("n2", "n1", 1, after(1, 1), 2, 1));
         node.raw().ready();
-        node.log().append(first.getEntriesList());
-        deliverOwn(node, first);
-        assertThat(node.raw().ready().committedEntries())
-                .extracting(Entry::getIndex)
-                .containsExactly(1L);
+        node.log().append(first.entries());
+        node.raw().written(first.number());
+        assertThat(committedIn(node.raw().ready())).extracting(Entry::getIndex).containsExactly(1L);
     }
 
     @Test
     void whereNothingIsToBeWrittenTheLogIsLeftAlone() {
         TestNode node = node(config -> config);
         node.raw().step(Messages.heartbeat("n2", "n1", 1, 0));
-        work(node.raw().ready(), RawNode.APPEND_THREAD);
+        write(node);
         node.raw().step(Messages.heartbeat("n2", "n1", 1, 0));
-        assertThat(node.raw().ready().messages())
-                .extracting(Message::getType)
-                .containsExactly(MessageType.MSG_HEARTBEAT_RESPONSE);
+        Ready ready = node.raw().ready();
+        assertThat(ready.write()).isNull();
+        assertThat(ready.messages()).extracting(Message::getType).containsExactly(MessageType.MSG_HEARTBEAT_RESPONSE);
     }
 
     /**
@@ -143,27 +142,22 @@ class AsyncStorageTest {
         TestNode node = node(config -> config);
         List<Message> sent = new ArrayList<>();
         node.raw().step(append("n2", "n1", 1, after(0, 0), 0, 1));
-        Message first = work(node.raw().ready(), RawNode.APPEND_THREAD);
+        Write first = write(node);
         node.raw().step(append("n3", "n1", 2, after(0, 0), 0, 2));
-        Message second = work(node.raw().ready(), RawNode.APPEND_THREAD);
+        Write second = write(node);
         node.raw().step(append("n2", "n1", 3, after(0, 0), 0, 1));
-        Message third = work(node.raw().ready(), RawNode.APPEND_THREAD);
+        Write third = write(node);
 
-        deliverOwn(node, first);
+        node.raw().written(first.number());
         node.raw().step(Messages.heartbeat("n2", "n1", 3, 1));
-        assertThat(node.takeReady(sent).committedEntries())
+        assertThat(committedIn(node.takeReady(sent)))
                 .as("the disk may hold the entry of term 2")
                 .isEmpty();
-        deliverOwn(node, second);
+        node.raw().written(second.number());
         assertThat(node.raw().hasReady()).isFalse();
-        node.log().append(third.getEntriesList());
-        deliverOwn(node, third);
-        assertThat(node.takeReady(sent).committedEntries()).hasSize(1);
-    }
-
-    private static void deliverOwn(TestNode node, Message work) {
-        only(work.getResponsesList(), MessageType.MSG_STORAGE_APPEND_RESPONSE)
-                .forEach(response -> node.raw().step(response));
+        node.log().append(third.entries());
+        node.raw().written(third.number());
+        assertThat(committedIn(node.takeReady(sent))).hasSize(1);
     }
 
     /** The first write of a new term speaks for the entries of the old one, whose own answer is ignored. */
@@ -171,14 +165,14 @@ class AsyncStorageTest {
     void entriesOfAnEarlierTermBecomeStableWithTheNextWrite() {
         TestNode node = node(config -> config);
         node.raw().step(append("n2", "n1", 1, after(0, 0), 0, 1));
-        Message entries = work(node.raw().ready(), RawNode.APPEND_THREAD);
+        Write entries = write(node);
         node.raw().step(Messages.heartbeat("n3", "n1", 2, 0));
-        Message term = work(node.raw().ready(), RawNode.APPEND_THREAD);
-        node.log().append(entries.getEntriesList());
-        deliverOwn(node, entries);
-        deliverOwn(node, term);
+        Write term = write(node);
+        node.log().append(entries.entries());
+        node.raw().written(entries.number());
+        node.raw().written(term.number());
         node.raw().step(append("n3", "n1", 2, after(1, 1), 1));
-        assertThat(node.takeReady(new ArrayList<>()).committedEntries()).hasSize(1);
+        assertThat(committedIn(node.takeReady(new ArrayList<>()))).hasSize(1);
     }
 
     @Test
@@ -189,13 +183,13 @@ class AsyncStorageTest {
         node.raw().step(append("n2", "n1", 1, after(0, 0), 1, 1, 1, 1, 1));
         node.takeReady(sent);
         node.doAppendWork(sent);
-        assertThat(node.takeReady(sent).committedEntries()).hasSize(1);
+        assertThat(committedIn(node.takeReady(sent))).hasSize(1);
         node.raw().step(Messages.heartbeat("n2", "n1", 1, 4));
-        assertThat(node.takeReady(sent).committedEntries()).as("one more fits").hasSize(1);
+        assertThat(committedIn(node.takeReady(sent))).as("one more fits").hasSize(1);
         assertThat(node.raw().hasReady()).isFalse();
-        node.doApplyWork(sent);
+        node.doApplyWork();
         assertThat(node.raw().appliedIndex()).isEqualTo(1);
-        assertThat(node.takeReady(sent).committedEntries())
+        assertThat(committedIn(node.takeReady(sent)))
                 .extracting(Entry::getIndex)
                 .containsExactly(3L);
     }
@@ -211,31 +205,24 @@ class AsyncStorageTest {
         node.log().hardState(HardState.newBuilder().setTerm(1).setCommit(length).build());
         node.log().evictUpTo(length);
         node.restart();
-        Ready first = node.raw().ready();
-        Message work = work(first, RawNode.APPLY_THREAD);
-        assertThat(work.getEntriesCount()).isZero();
-        assertThat(work.getIndex()).isEqualTo(1);
-        assertThat(work.getCommit()).as("bounded").isEqualTo(Readiness.MAX_RANGE_ENTRIES);
-        assertThat(first.committedEntries()).isEmpty();
+        assertThat(node.raw().ready().committed()).isEqualTo(new ApplyBatch(1, Readiness.MAX_RANGE_ENTRIES, List.of()));
         assertThat(node.raw().hasReady()).as("one range at a time").isFalse();
 
-        assertThat(node.raw().step(work.getResponses(0))).isEqualTo(StepOutcome.TAKEN);
+        assertThat(node.raw().applied(Readiness.MAX_RANGE_ENTRIES)).isEqualTo(StepOutcome.TAKEN);
         assertThat(node.raw().appliedIndex()).isEqualTo(Readiness.MAX_RANGE_ENTRIES);
         node.log().evictUpTo(length - 3);
-        Message rest = work(node.raw().ready(), RawNode.APPLY_THREAD);
-        assertThat(rest.getIndex()).isEqualTo(Readiness.MAX_RANGE_ENTRIES + 1);
-        assertThat(rest.getCommit()).isEqualTo(length);
-        node.raw().step(rest.getResponses(0));
+        assertThat(node.raw().ready().committed())
+                .isEqualTo(new ApplyBatch(Readiness.MAX_RANGE_ENTRIES + 1, length, List.of()));
+        node.raw().applied(length);
         assertThat(node.raw().appliedIndex()).isEqualTo(length);
     }
 
     /** Its disk still answers for what it appended as a member. */
     @Test
     void aRemovedLeaderTakesTheAnswersOfItsOwnDisk() {
-        TestNode leader =
-                Cluster.of(1, config -> config.asyncStorageWrites(true)).elect(1);
+        TestNode leader = Cluster.of(1).elect(1);
         leader.propose("a");
-        Message append = work(leader.raw().ready(), RawNode.APPEND_THREAD);
+        Write append = write(leader);
         leader.raw()
                 .applyConfChange(
                         leader.raw().lastIndex(),
@@ -246,7 +233,7 @@ class AsyncStorageTest {
                                 .build());
         leader.raw().applyConfChange(leader.raw().lastIndex(), ConfChangeV2.getDefaultInstance());
         assertThat(leader.raw().status().confState().getVotersList()).containsExactly("n2");
-        assertThat(append.getResponsesList())
+        assertThat(append.releases())
                 .isNotEmpty()
                 .allSatisfy(answer -> assertThat(leader.raw().step(answer)).isEqualTo(StepOutcome.TAKEN));
     }
@@ -256,10 +243,7 @@ class AsyncStorageTest {
         TestNode node = node(config -> config);
         node.raw().step(append("n2", "n1", 1, after(0, 0), 1, 1));
         node.settle();
-        Message invented = Messages.message(MessageType.MSG_STORAGE_APPLY_RESPONSE, RawNode.APPLY_THREAD, "n1", 0)
-                .setIndex(7)
-                .build();
-        assertThat(node.raw().step(invented)).isEqualTo(StepOutcome.REFUSED);
+        assertThat(node.raw().applied(7)).isEqualTo(StepOutcome.REFUSED);
         assertThat(node.raw().appliedIndex()).isEqualTo(1);
     }
 
@@ -273,9 +257,9 @@ class AsyncStorageTest {
         node.raw().campaign();
         Ready ready = node.raw().ready();
         assertThat(only(ready.messages(), MessageType.MSG_VOTE)).isEmpty();
-        Message work = work(ready, RawNode.APPEND_THREAD);
-        assertThat(work.getTerm()).isEqualTo(1);
-        assertThat(only(work.getResponsesList(), MessageType.MSG_VOTE))
+        Write work = Objects.requireNonNull(ready.write());
+        assertThat(work.hardState()).extracting(HardState::getTerm).isEqualTo(1L);
+        assertThat(only(work.releases(), MessageType.MSG_VOTE))
                 .extracting(Message::getTo)
                 .containsExactly("n2", "n3");
     }
@@ -302,10 +286,59 @@ class AsyncStorageTest {
     }
 
     @Test
-    void advanceBelongsToPlainModeAlone() {
+    void aReportOfAWriteThatWasNeverHandedOutIsAnError() {
         TestNode node = node(config -> config);
-        assertThatThrownBy(() -> node.raw().advance())
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("plain mode");
+        node.raw().step(append("n2", "n1", 1, after(0, 0), 0, 1));
+        long number = write(node).number();
+        assertThatThrownBy(() -> node.raw().written(number + 1))
+                .hasMessage("write 2 was never handed out; the last one is 1");
+    }
+
+    /** A leader replaces entries of an earlier term after the first write of its own term has vouched for them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReportOfReplacedEntriesMakesNothingDurable(boolean isReplacementHandedOut) {
+        TestNode node = node(config -> config);
+        node.raw().step(append("n2", "n1", 2, after(0, 0), 0, 1, 1));
+        Write first = write(node);
+        node.raw().step(append("n2", "n1", 2, after(1, 1), 2, 2));
+        if (isReplacementHandedOut) {
+            write(node);
+        }
+        node.raw().written(first.number());
+        assertThat(node.raw().durableCommitIndex()).isZero();
+    }
+
+    /** The runtime puts writes together while the disk is busy, and reports only the last of them. */
+    @Test
+    void oneReportStandsForAllWritesBeforeIt() {
+        TestNode node = node(config -> config);
+        node.raw().step(append("n2", "n1", 1, after(0, 0), 1, 1));
+        write(node);
+        node.raw().step(append("n2", "n1", 1, after(1, 1), 2, 1));
+        write(node);
+        node.raw().step(append("n2", "n1", 1, after(2, 1), 2));
+        Write withoutEntries = write(node);
+        node.raw().step(append("n2", "n1", 1, after(2, 1), 3, 1));
+        write(node);
+        node.raw().written(withoutEntries.number());
+        assertThat(node.raw().durableCommitIndex()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theReportOfAnEarlierSnapshotInstallsNoLaterOne(boolean isLaterOneHandedOut) {
+        TestNode node = node(config -> config);
+        node.raw().step(Messages.snapshot("n2", "n1", 1, MemoryLog.snapshotAt(5, 1, node.members())));
+        Write first = write(node);
+        node.raw().step(Messages.snapshot("n2", "n1", 1, MemoryLog.snapshotAt(9, 1, node.members())));
+        Write second = isLaterOneHandedOut ? write(node) : null;
+        node.raw().written(first.number());
+        assertThat(node.raw().appliedIndex()).isZero();
+        assertThat(node.raw().durableCommitIndex())
+                .as("the disk may hold any log")
+                .isZero();
+        node.raw().written((second == null ? write(node) : second).number());
+        assertThat(node.raw().appliedIndex()).isEqualTo(9);
     }
 }

@@ -1,0 +1,31 @@
+package io.reactorraft.core;
+
+/** A timeout in ticks. */
+final class Countdown {
+    private int length;
+    private long elapsed;
+
+    Countdown(int length) {
+        this.length = length;
+    }
+
+    void tick() {
+        elapsed++;
+    }
+
+    void restart() {
+        elapsed = 0;
+    }
+
+    long elapsed() {
+        return elapsed;
+    }
+
+    int left() {
+        return (int) Math.max(0, length - elapsed);
+    }
+
+    void setLength(int ticks) {
+        length = ticks;
+    }
+}

@@ -1,0 +1,233 @@
+package io.reactorraft.core;
+
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
+import java.util.List;
+
+/**
+ * The role of the node that has won its term. It owns all that lasts for one leadership: the progress of the followers, the reads that wait,
+ * the lease and the handover.
+ *
+ * <p>An event first changes what the leader knows, and marks the followers that are due an append. Then {@link #dispatch} sends what is due.
+ */
+final class Leader implements RoleState {
+    final Followers followers;
+    final Replication replication;
+    final Proposals proposals;
+    final LeaderLease lease;
+    final Handover handover;
+    private final LeaderReads reads;
+    private final RoleContext context;
+    private final CoreConfig config;
+    private final NodeState node;
+    private final RaftLog log;
+
+    /** When it runs out, the leader checks its quorum and gives up a handover. */
+    private final Countdown timer;
+
+    private int ticksSinceHeartbeat;
+
+    Leader(RoleContext context) {
+        this.context = context;
+        config = context.config();
+        node = context.node();
+        log = context.log();
+        timer = new Countdown(config.electionTicks);
+        followers = new Followers(config, node.configuration(), log.lastIndex());
+        lease = new LeaderLease(context.promises(), node, log, followers);
+        replication = new Replication(context, followers, lease);
+        proposals = new Proposals(context);
+        reads = new LeaderReads(context, followers, replication);
+        handover = new Handover(context, lease);
+    }
+
+    /** Entries of earlier terms can be committed only together with an entry of this term, so the leader appends one at once (§8). */
+    @Override
+    public void begin() {
+        node.keepApart(false); // A node that was elected has the history of its voters.
+        proposals.appendFirstEntry();
+        followers.markAllDue();
+        dispatch();
+    }
+
+    @Override
+    public RaftRole name() {
+        return RaftRole.LEADER;
+    }
+
+    @Override
+    public String leaderId() {
+        return node.id();
+    }
+
+    @Override
+    public boolean knowsOfFreshLeader() {
+        return true;
+    }
+
+    // ------------------------------------------------------------------------------------------------------- time
+
+    @Override
+    public Countdown timer() {
+        return timer;
+    }
+
+    /** A leader that no majority has answered for an election timeout can serve nobody, and makes way (thesis §6.2). */
+    @Override
+    public RoleState timedOut() {
+        if (config.checkQuorum && !followers.takeRollCall(node.configuration().quorum())) {
+            return new Follower(context);
+        }
+        timer.restart();
+        handover.giveUp();
+        endJointPhaseIfDue(); // A handover may have refused this proposal like any other.
+        return this;
+    }
+
+    void tickHeartbeat() {
+        ticksSinceHeartbeat++;
+        if (heartbeatTicksLeft() == 0) {
+            ticksSinceHeartbeat = 0;
+            replication.sendHeartbeats(reads.heartbeatContext());
+        }
+    }
+
+    int heartbeatTicksLeft() {
+        int interval = isAtRest() ? Math.max(config.heartbeatTicks, config.restTicks) : config.heartbeatTicks;
+        return Math.max(0, interval - ticksSinceHeartbeat);
+    }
+
+    @Override
+    public int restTicks() {
+        return isAtRest() ? Math.min(config.restTicks, heartbeatTicksLeft()) : 1;
+    }
+
+    private boolean isAtRest() {
+        return context.mayRest()
+                && !handover.isUnderWay()
+                && !reads.awaitHeartbeats()
+                && followers.areUpToDate(log.lastIndex());
+    }
+
+    /** The promises that this leader had to wait for are over. */
+    void promisesEnded() {
+        commit();
+        handover.remind();
+        dispatch();
+    }
+
+    // --------------------------------------------------------------------------------------------------- requests
+
+    @Override
+    public StepOutcome propose(Message proposal) {
+        return propose(proposal.getEntriesList());
+    }
+
+    private StepOutcome propose(List<Entry> entries) {
+        boolean isOpen = node.configuration().has(node.id()) && !handover.isUnderWay();
+        if (!isOpen || !proposals.append(entries)) {
+            return StepOutcome.PROPOSAL_DROPPED;
+        }
+        followers.markAllDue();
+        dispatch();
+        return StepOutcome.TAKEN;
+    }
+
+    @Override
+    public StepOutcome read(Message request) {
+        return reads.add(request.getFrom(), request.getEntries(0).getData());
+    }
+
+    /** A later request replaces an earlier one. A request for the leader itself calls the handover off. */
+    @Override
+    public void handOver(Message request) {
+        String id = request.getFrom();
+        if (node.configuration().votes(id) && handover.choose(followers.voter(id))) {
+            timer.restart();
+        }
+        dispatch();
+    }
+
+    // ---------------------------------------------------------------------------------------------------- answers
+
+    /** Takes an answer to an append or to a heartbeat of this term. The leader's own disk answers like a follower. */
+    StepOutcome hear(Message answer) {
+        Progress member = followers.get(answer.getFrom());
+        if (member == null) {
+            return StepOutcome.TAKEN; // The disk of a removed leader still answers.
+        }
+        boolean isToHeartbeat = answer.getType() == MessageType.MSG_HEARTBEAT_RESPONSE;
+        if (context.histories().lacks(answer)) {
+            member.isHeard = false; // A member with another history counts for nothing.
+            if (isToHeartbeat) { // Otherwise the two members would answer each other without end.
+                replication.showOtherHistory(member, answer.getKnownCommit());
+            }
+            return StepOutcome.TAKEN;
+        }
+        if (!isToHeartbeat && !answer.getReject() && answer.getIndex() > log.lastIndex()) {
+            return StepOutcome.REFUSED; // No follower can hold more of this term than its leader has.
+        }
+        member.isHeard = true;
+        if (replication.learn(answer, member)) {
+            commit();
+            handover.advanced(member);
+        }
+        dispatch();
+        if (isToHeartbeat) {
+            reads.heartbeatAnswered(member, answer.getContext());
+            lease.heartbeatAnswered(member, answer.getHeartbeatRound());
+        }
+        return StepOutcome.TAKEN;
+    }
+
+    private void dispatch() {
+        replication.sendDueAppends();
+        handover.sendIfDue();
+    }
+
+    /**
+     * Commits what a quorum holds.
+     *
+     * <p>Replicas are counted only for an entry of this term. An older entry can be replaced although a majority holds it (§5.4.2, figure 8).
+     */
+    private void commit() {
+        long held = followers.heldBy(node.configuration().quorum());
+        boolean isNew = held > log.commit() && log.matches(held, node.term());
+        // While promises last, an earlier leader may still answer reads by its lease.
+        if (isNew && context.promises().awaitedNanos() == 0) {
+            log.commitTo(held);
+            followers.markAllDue();
+            reads.releaseEarlyReads();
+        }
+    }
+
+    // ------------------------------------------------------------------------------------------------- configuration
+
+    /** The state machine has reached the log's applied index. */
+    void applied() {
+        endJointPhaseIfDue();
+        proposals.applied(log.applied());
+    }
+
+    /** The new side may decide alone once the entry that began the joint phase is committed (§6). */
+    private void endJointPhaseIfDue() {
+        if (node.configuration().leaderEndsJointPhase() && proposals.lastChange() <= log.applied()) {
+            propose(List.of(SeatChange.END_OF_JOINT_PHASE));
+        }
+    }
+
+    /** The change is in force now, and {@code before} is the configuration that it has replaced. */
+    void configurationChanged(Configuration before, SeatChange change) {
+        Configuration now = node.configuration();
+        followers.reseat(now, id -> before.keepsThroughout(change, id), log.lastIndex());
+        handover.keepIf(now::votes);
+        // §6 has a leader without a vote step down. Here it stays, because the runtime hands leadership over first.
+        if (now.votes(node.id())) {
+            replication.markLaggingDue();
+            commit(); // A smaller quorum may have agreed already.
+            dispatch();
+            reads.answerConfirmed();
+        }
+    }
+}
