@@ -262,7 +262,7 @@ public final class Applier<C, R> {
         while (job.hasNext()) {
             boolean isFirstCommand = rewind.saveBeforeFirstCommand(job.peek());
             if ((beginsBatch || isFirstCommand)
-                    && skipping.looksAhead(job.peek().getIndex())) {
+                    && skipping.looksAhead(job.peek().getIndex(), job.work.last())) {
                 renewView();
                 return false;
             }

@@ -94,15 +94,17 @@ final class Skipping {
     /**
      * A member without a state to go back to must not try an entry that is undone already. So it first searches the committed entries after
      * {@code next}, and then goes on. Answers whether it does so now.
+     *
+     * @param handedOut an entry that is known to be committed, although the commit index on the disk may lag
      */
-    boolean looksAhead(long next) {
+    boolean looksAhead(long next, long handedOut) {
         if (rewind.failure() == null) {
             return false;
         }
         LogStore log = node.services().log();
         long from = Math.max(next, lookedAheadTo) + 1;
         long last = Math.min(
-                log.hardState(node.groupId()).getCommit(),
+                Math.max(log.hardState(node.groupId()).getCommit(), handedOut),
                 log.view(node.groupId()).lastIndex());
         if (from > last) {
             return false;

@@ -155,6 +155,36 @@ class SkipCheckTest {
         assertThat(cluster.node("n3").status().alarms()).noneMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
     }
 
+    /** The member hears of the commit while it syncs the entries, so the commit index on its disk is behind when it applies them. */
+    @Test
+    void aVoterWithoutAStateFromBeforeDoesNotTryAnEntryThatItKnowsToBeUndone() {
+        cluster.machine("n3").failToCapture(new IllegalStateException("still empty"));
+        cluster.network.isolate("n3");
+        long index = haltAt(HALF);
+        String leader = haltedLeader();
+        String other = ClusterSteps.third(cluster, leader, "n3");
+        cluster.log(other).stall();
+        cluster.log("n3").syncTime(Duration.ofMillis(300));
+        long last = cluster.node(leader).status().lastIndex();
+        Told<Void> skip = Told.of(cluster.node(leader).skip(index, Set.of("n3")));
+        passUntilItHas(leader, last + 1);
+        cluster.network.heal();
+        passUntilItHas("n3", last + 1);
+        cluster.log(other).recover();
+        cluster.pass(ELECTIONS);
+
+        assertSkipped(skip);
+        assertThat(cluster.applied("n3")).containsExactly("before");
+        assertThat(cluster.node("n3").status().alarms()).noneMatch(alarm -> alarm.kind() == Alarm.Kind.APPLIER_HALTED);
+    }
+
+    private void passUntilItHas(String id, long index) {
+        for (int step = 0; step < 1_000 && cluster.node(id).status().lastIndex() < index; step++) {
+            cluster.pass(Duration.ofMillis(5));
+        }
+        assertThat(cluster.node(id).status().lastIndex()).as(id).isEqualTo(index);
+    }
+
     @Test
     void aSkipIsRefusedIfTheOnlySnapshotIsDamaged() {
         Told.of(cluster.node("n1").propose("first")).after(cluster).value();
