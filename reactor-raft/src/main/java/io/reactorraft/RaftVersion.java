@@ -15,7 +15,8 @@ public final class RaftVersion {
 
     /**
      * Returns the abbreviated commit, for instance {@code ba373dc9}. It ends with {@code -dirty} if tracked files of the clone had
-     * uncommitted changes. It is {@code unknown} if the sources were no archive that Git had made, and Git could not name a commit either.
+     * uncommitted changes. It is {@code unknown} if the sources came neither from a clone nor from {@code git archive}, or if the
+     * build had no Git.
      */
     public static String commit() {
         return commit(BuildFacts.checkedOut(), BuildFacts.archived());
@@ -36,6 +37,7 @@ public final class RaftVersion {
 
     /** Writes the first line that a node logs. */
     static void log(String groupId) {
-        LoggerFactory.getLogger(RaftVersion.class).info("Reactor Raft {} runs the group '{}'", text(), groupId);
+        LoggerFactory.getLogger(RaftVersion.class)
+                .info("The node of the group '{}' is built with Reactor Raft {}", groupId, text());
     }
 }
