@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member under the conditions of the container recipe in {@code server/raft-server/deploy}, without a container. */
+@Tag("campaign")
 class ContainerTest {
 
     private static final Path RECIPE = Path.of("../../server/raft-server/deploy/container/Containerfile");

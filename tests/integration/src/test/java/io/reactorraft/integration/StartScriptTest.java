@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The start script of {@code server/raft-server/deploy}, called through a link. */
+@Tag("campaign")
 class StartScriptTest {
 
     private static final Path SCRIPT = Path.of("../../server/raft-server/deploy/raft-server");
