@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.quorum.Tally;
+import java.util.stream.Stream;
 
 /** The role of a node that asks for votes, once (§5.2). Each further round is a new candidate, with an empty tally. */
 final class Candidate implements RoleState {
@@ -62,35 +63,34 @@ final class Candidate implements RoleState {
 
     @Override
     public void begin() {
-        long term = node.term() + 1;
-        if (!isPreVote()) {
-            node.enterTerm(term);
-            node.voteFor(node.id());
-        }
         context.promises().campaign(round == Round.SUCCESSION);
         Outbox outbox = context.outbox();
-        for (String voter : node.configuration().voters()) {
-            if (node.isSelf(voter)) {
-                // The node's own vote counts like any other vote: once it is on the disk.
-                outbox.sendOnceDurable(outbox.draft(answerType(), voter).setTerm(term));
-            } else if (isPreVote()) {
-                outbox.send(request(MessageType.MSG_PRE_VOTE, voter, term));
-            } else {
-                // If the request left first, a crash could take the term and the end of the log, and the votes would
-                // still elect this node.
-                outbox.sendOnceDurable(request(MessageType.MSG_VOTE, voter, term));
-            }
+        long term = node.term() + 1;
+        if (isPreVote()) {
+            requests(MessageType.MSG_PRE_VOTE, term).forEach(outbox::send);
+        } else {
+            node.enterTerm(term);
+            node.voteFor(node.id());
+            // If a request left first, a crash could take the term and the end of the log,
+            // and the votes would still elect this node.
+            requests(MessageType.MSG_VOTE, term).forEach(outbox::sendOnceDurable);
+        }
+        if (node.configuration().votes(node.id())) {
+            // The node's own vote counts like any other vote: once it is on the disk.
+            outbox.sendOnceDurable(outbox.draft(answerType(), node.id()).setTerm(term));
         }
     }
 
-    private Message.Builder request(MessageType type, String voter, long term) {
-        return context.outbox()
-                .draft(type, voter)
-                .setTerm(term)
-                .setIndex(log.lastIndex())
-                .setLogTerm(log.lastTerm())
-                .setContext(round == Round.SUCCESSION ? WANTED_BY_LEADER : ByteString.EMPTY)
-                .setAwaitsPromises(true);
+    private Stream<Message.Builder> requests(MessageType type, long term) {
+        return node.configuration().voters().stream()
+                .filter(voter -> !node.isSelf(voter))
+                .map(voter -> context.outbox()
+                        .draft(type, voter)
+                        .setTerm(term)
+                        .setIndex(log.lastIndex())
+                        .setLogTerm(log.lastTerm())
+                        .setContext(round == Round.SUCCESSION ? WANTED_BY_LEADER : ByteString.EMPTY)
+                        .setAwaitsPromises(true));
     }
 
     /** Takes a voter's answer, which may be to an earlier round. Returns the next role, which may be this one. */

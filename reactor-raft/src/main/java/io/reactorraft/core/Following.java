@@ -1,10 +1,8 @@
 package io.reactorraft.core;
 
-import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
-import java.util.List;
 
 /** What a follower does with what its leader sends: entries, heartbeats, snapshots (§5.3, §7). */
 final class Following {
@@ -34,53 +32,40 @@ final class Following {
         };
     }
 
+    /**
+     * An append shows a stretch of the leader's log: the entry before it, and its own entries. All depends on where this log first departs from
+     * that stretch.
+     */
     private StepOutcome append(Message message) {
         long previous = message.getIndex();
-        if (previous <= log.commit()) {
-            if (log.differs(previous, message.getLogTerm(), message.getMark())) {
-                return histories.refuse(message.getFrom(), previous);
-            }
-        } else if (!log.matches(previous, message.getLogTerm(), message.getMark())) {
-            // By induction, logs that agree in one entry agree in all entries before it (§5.3). These logs do not.
-            return reject(message);
+        long last = previous + message.getEntriesCount();
+        long fork = log.forkFrom(message);
+        if (fork <= Math.min(last, log.commit())) {
+            return histories.refuse(message.getFrom(), fork);
         }
-        List<Entry> entries = message.getEntriesList();
-        long conflict = log.firstConflict(message.getLogTerm(), entries);
-        if (conflict != 0) {
-            if (conflict <= log.commit()) {
-                return histories.refuse(message.getFrom(), conflict);
-            }
-            // The log is cut only where it differs, so that a late append does not undo a newer one.
-            log.append(entries.subList((int) (conflict - previous - 1), entries.size()));
-        }
-        long lastNew = previous + entries.size();
-        if (lastNew < log.commit() && log.isForgotten(lastNew)) {
+        Message.Builder answer = answerTo(message, last);
+        if (fork == previous) {
+            // The hint spares the leader from going back one entry at a time (§5.3).
+            long hint = log.lastPossibleMatch(message);
+            answer.setIndex(previous).setReject(true).setRejectHint(hint).setLogTerm(Math.max(log.term(hint), 0));
+        } else if (last < log.commit() && log.isForgotten(last)) {
             // Nobody can say that the logs match there. The leader can compare what is committed here.
-            outbox.sendOnceDurable(histories.tell(answerTo(message, log.commit())));
-            return StepOutcome.TAKEN;
+            histories.tell(answer).setIndex(log.commit());
+        } else {
+            adopt(message, fork, last);
         }
-        if (lastNew >= log.commit()) {
-            node.keepApart(false);
+        outbox.sendOnceDurable(answer);
+        return StepOutcome.TAKEN;
+    }
+
+    /** The log is cut only at the fork, so that a late append does not undo a newer one. */
+    private void adopt(Message append, long fork, long last) {
+        node.keepApart(node.isKeptApart() && last < log.commit());
+        if (fork <= last) {
+            log.append(append.getEntriesList().subList((int) (fork - append.getIndex() - 1), append.getEntriesCount()));
         }
         // Entries after those of this append were not compared, and may be of another leader.
-        log.commitTo(Math.min(message.getCommit(), lastNew));
-        return accept(message, lastNew);
-    }
-
-    /** The refusal names the last entry that can match, so the leader need not go back one entry at a time (§5.3). */
-    private StepOutcome reject(Message append) {
-        long sameLeaders = log.lastIndexBefore(append.getIndex(), append.getLogTerm(), append.getMark());
-        long hint = log.lastIndexWithTermUpTo(sameLeaders, append.getLogTerm());
-        outbox.sendOnceDurable(answerTo(append, append.getIndex())
-                .setReject(true)
-                .setRejectHint(hint)
-                .setLogTerm(Math.max(log.term(hint), 0)));
-        return StepOutcome.TAKEN;
-    }
-
-    private StepOutcome accept(Message message, long index) {
-        outbox.sendOnceDurable(answerTo(message, index));
-        return StepOutcome.TAKEN;
+        log.commitTo(Math.min(append.getCommit(), last));
     }
 
     private Message.Builder answerTo(Message message, long index) {
@@ -112,7 +97,8 @@ final class Following {
         if (isAhead && configuration != null && configuration.has(node.id())) {
             catchUpWith(snapshot, configuration);
         }
-        return accept(message, Math.min(log.commit(), snapshot.getIndex()));
+        outbox.sendOnceDurable(answerTo(message, Math.min(log.commit(), snapshot.getIndex())));
+        return StepOutcome.TAKEN;
     }
 
     /** A log that has the snapshot's last entry lacks nothing, and keeps the entries after it, which it may have acknowledged. */

@@ -28,11 +28,15 @@ final class Leader implements RoleState {
 
     private int ticksSinceHeartbeat;
 
+    /** The index up to which the leader's own disk will accept its log, as a follower does. */
+    private long ownAcceptance;
+
     Leader(RoleContext context) {
         this.context = context;
         config = context.config();
         node = context.node();
         log = context.log();
+        ownAcceptance = log.lastIndex();
         timer = new Countdown(config.electionTicks);
         followers = new Followers(config, node.configuration(), log.lastIndex());
         lease = new LeaderLease(context.promises(), node, log, followers);
@@ -182,6 +186,12 @@ final class Leader implements RoleState {
     }
 
     private void dispatch() {
+        if (ownAcceptance < log.lastIndex()) {
+            ownAcceptance = log.lastIndex();
+            Outbox outbox = context.outbox();
+            outbox.sendOnceDurable(
+                    outbox.draft(MessageType.MSG_APPEND_RESPONSE, node.id()).setIndex(ownAcceptance));
+        }
         replication.sendDueAppends();
         handover.sendIfDue();
     }

@@ -2,6 +2,7 @@ package io.reactorraft.core;
 
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
+import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.TermStart;
 import java.util.ArrayList;
@@ -167,21 +168,29 @@ final class RaftLog {
     }
 
     /**
-     * The first of these indexes, of entries after one of {@code previousTerm}, at which this log has another entry or none; 0: it has
-     * them all. What is committed was compared before it was compacted.
+     * The first index at which this log departs from what an append shows of the leader's log, beginning with the entry before the append. It is
+     * the index after the append if this log has it all. Logs that agree in one entry agree in all entries before it (§5.3).
      */
-    long firstConflict(long previousTerm, List<Entry> entries) {
-        long before = previousTerm;
-        for (int i = 0; i < entries.size(); i++) {
-            Entry entry = entries.get(i);
-            long index = entry.getIndex();
-            boolean isAnother = index <= commit ? differs(index, entry.getTerm(), 0) : !matches(index, entry.getTerm());
-            if (isAnother || (entry.getTerm() != before && TermStarts.isOfAnotherLeader(starts.at(index), entry))) {
+    long forkFrom(Message append) {
+        long index = append.getIndex();
+        long term = append.getLogTerm();
+        if (departsAt(index, term, append.getMark())) {
+            return index;
+        }
+        for (Entry entry : append.getEntriesList()) {
+            index++;
+            boolean beginsTerm = entry.getTerm() != term;
+            term = entry.getTerm();
+            if (departsAt(index, term, 0) || (beginsTerm && TermStarts.isOfAnotherLeader(starts.at(index), entry))) {
                 return index;
             }
-            before = entry.getTerm();
         }
-        return 0;
+        return index + 1;
+    }
+
+    /** A committed entry gets the benefit of the doubt, since it was compared before it was compacted. */
+    private boolean departsAt(long index, long term, long mark) {
+        return index <= commit ? differs(index, term, mark) : !matches(index, term, mark);
     }
 
     /** Appends these entries, in place of all entries from the first of their indexes on. */
@@ -220,12 +229,14 @@ final class RaftLog {
         return low;
     }
 
-    /** The last index, up to {@code index}, that is not of another leadership of the same term. */
-    long lastIndexBefore(long index, long term, long mark) {
+    /** The last entry that can be in the log of a leader whose append does not fit here. No entry of another leadership of the same term can. */
+    long lastPossibleMatch(Message append) {
+        long index = append.getIndex();
         TermStart start = index > lastIndex() ? null : starts.at(index);
-        return start != null && TermStarts.areOfTwoLeaders(start, term, mark)
-                ? start.getIndex() - 1
-                : Math.min(index, lastIndex());
+        boolean isOfAnotherLeader =
+                start != null && TermStarts.areOfTwoLeaders(start, append.getLogTerm(), append.getMark());
+        long latest = start != null && isOfAnotherLeader ? start.getIndex() - 1 : Math.min(index, lastIndex());
+        return lastIndexWithTermUpTo(latest, append.getLogTerm());
     }
 
     void commitTo(long index) {

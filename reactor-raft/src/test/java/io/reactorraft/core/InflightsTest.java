@@ -52,7 +52,6 @@ class InflightsTest {
         assertThat(window.count()).isZero();
     }
 
-    /** The ring wraps around and grows at every position of its start. */
     @Test
     void itCountsLikeAQueue() {
         SplittableRandom random = new SplittableRandom(3);

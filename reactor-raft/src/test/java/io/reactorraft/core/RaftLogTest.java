@@ -102,13 +102,18 @@ class RaftLogTest {
     }
 
     @Test
-    void theFirstConflictIsTheFirstEntryThatIsOtherOrMissing() {
+    void theForkIsAtTheFirstEntryThatIsOtherOrMissing() {
         RaftLog log = log(0);
-        assertThat(log.firstConflict(1, List.of())).isZero();
-        assertThat(log.firstConflict(1, entries(2, 1, 1, 2, 2))).isZero();
-        assertThat(log.firstConflict(1, entries(2, 1, 1, 2, 2, 2))).isEqualTo(6);
-        assertThat(log.firstConflict(1, entries(2, 1, 3, 3))).isEqualTo(3);
-        assertThat(log.firstConflict(2, entries(6, 3))).isEqualTo(6);
+        assertThat(forkAfter(log, 1, 1)).isEqualTo(2);
+        assertThat(forkAfter(log, 1, 1, 1, 1, 2, 2)).isEqualTo(6);
+        assertThat(forkAfter(log, 1, 1, 1, 1, 2, 2, 2, 2)).isEqualTo(6);
+        assertThat(forkAfter(log, 1, 1, 1, 3, 3)).isEqualTo(3);
+        assertThat(forkAfter(log, 4, 1, 2)).as("the entry before the append").isEqualTo(4);
+        assertThat(forkAfter(log, 7, 2, 2)).isEqualTo(7);
+    }
+
+    private static long forkAfter(RaftLog log, long index, long term, long... terms) {
+        return log.forkFrom(Messages.append("n2", "n1", 3, Messages.after(index, term), 0, terms));
     }
 
     @Test

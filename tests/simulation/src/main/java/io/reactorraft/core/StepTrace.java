@@ -22,6 +22,9 @@ public final class StepTrace {
     private static final IdentityHashMap<NodeState, RaftCore> CORES = new IdentityHashMap<>();
     private static Consumer<String> lines = line -> {};
 
+    /** The specification counts a change as pending only after the leader has acknowledged it. It is -1 unless a leader is appending. */
+    private static long changeBeforeAppend = -1;
+
     /** Sends the trace here. */
     public static void to(Consumer<String> listener) {
         lines = listener;
@@ -51,7 +54,9 @@ public final class StepTrace {
     }
 
     private static long pendingConfIndex(NodeState node) {
-        return core(node).role() instanceof Leader leader ? leader.proposals.lastChange() : 0;
+        return changeBeforeAppend >= 0
+                ? changeBeforeAppend
+                : core(node).role() instanceof Leader leader ? leader.proposals.lastChange() : 0;
     }
 
     static void event(String name, NodeState node) {
@@ -138,6 +143,7 @@ public final class StepTrace {
 
     /** An entry that a leader is about to append. */
     static void append(NodeState node, Entry entry) {
+        changeBeforeAppend = pendingConfIndex(node);
         ConfChangeV2 change = SeatChange.read(entry);
         if (change == null) {
             event("Replicate", node);
@@ -177,6 +183,7 @@ public final class StepTrace {
         if (kind != null) {
             event("Send" + kind, node, message(message) + progress(progress(node, message.getTo()), message.getType()));
         }
+        changeBeforeAppend = -1;
     }
 
     static void received(NodeState node, Message message) {
