@@ -84,6 +84,21 @@ class LeadershipTransferTest {
     }
 
     @Test
+    void aLaggingSuccessorIsSentAnAppendAtOnceAndAskingAgainBuysItNoTime() {
+        TestNode leader = Cluster.of(3).elect(1);
+        leader.propose("a");
+        leader.settle();
+        leader.raw().transferLeadership("n3");
+        assertThat(only(leader.settle(), MessageType.MSG_APPEND))
+                .extracting(Message::getTo)
+                .containsExactly("n3");
+        leader.tick(4);
+        leader.raw().transferLeadership("n3");
+        assertThat(leader.raw().isTransferring()).isTrue();
+        assertThat(leader.raw().electionTicksLeft()).isEqualTo(6);
+    }
+
+    @Test
     void aNewWishReplacesAnOlderOneAndTheSameOneChangesNothing() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(1);

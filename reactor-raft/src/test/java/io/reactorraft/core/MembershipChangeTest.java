@@ -9,8 +9,10 @@ import static io.reactorraft.proto.ConfChangeType.REMOVE_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.proto.ConfChange;
 import io.reactorraft.proto.ConfChangeTransition;
+import io.reactorraft.proto.ConfChangeType;
 import io.reactorraft.proto.ConfChangeV2;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
@@ -296,6 +298,25 @@ class MembershipChangeTest {
                                 .addChanges(change(REMOVE_NODE, "n" + size))
                                 .build());
         assertThat(leader.raw().commitIndex()).isEqualTo(2);
+    }
+
+    /** It may come back with another disk. */
+    @Test
+    void nothingIsKnownOfALearnerThatOneChangeRemovesAndAddsAgain() {
+        Cluster cluster = Cluster.of(1);
+        TestNode leader = cluster.elect(1);
+        cluster.join("n2");
+        leader.proposeChange(change(ConfChangeType.ADD_LEARNER, "n2"));
+        cluster.settle();
+        assertThat(leader.raw().progress().get("n2"))
+                .extracting(PeerProgress::match, PeerProgress::learner)
+                .containsExactly(2L, true);
+        cluster.isolate(cluster.node(2));
+        leader.proposeChange(change(REMOVE_NODE, "n2"), change(ConfChangeType.ADD_LEARNER, "n2"));
+        cluster.settle();
+        assertThat(leader.raw().progress().get("n2"))
+                .extracting(PeerProgress::match)
+                .isEqualTo(0L);
     }
 
     /** C05 of the usual faults. */

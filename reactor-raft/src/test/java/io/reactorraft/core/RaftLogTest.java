@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
+import io.reactorraft.proto.Message;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -110,6 +111,31 @@ class RaftLogTest {
         assertThat(forkAfter(log, 1, 1, 1, 3, 3)).isEqualTo(3);
         assertThat(forkAfter(log, 4, 1, 2)).as("the entry before the append").isEqualTo(4);
         assertThat(forkAfter(log, 7, 2, 2)).isEqualTo(7);
+    }
+
+    /** Disks were put back, and term 2 has had two leaders. This log has entries 4 to 6 of the leader with the mark 7. */
+    @Test
+    void anotherLeaderOfTheSameTermForksWhereThatTermBegins() {
+        disk.append(entries(1, 1, 1, 1));
+        RaftLog log = log(0, 0, CoreConfig.NO_LIMIT);
+        log.append(List.of(firstOfTerm2(7), Messages.entry(5, 2), Messages.entry(6, 2)));
+        Message.Builder fromTheStart = Message.newBuilder().setIndex(3).setLogTerm(1);
+        Message.Builder fromTheEnd = Message.newBuilder().setIndex(6).setLogTerm(2);
+
+        assertThat(log.forkFrom(fromTheStart.clone().addEntries(firstOfTerm2(7)).build()))
+                .isEqualTo(5);
+        assertThat(log.forkFrom(fromTheStart.clone().addEntries(firstOfTerm2(8)).build()))
+                .isEqualTo(4);
+        assertThat(log.forkFrom(fromTheEnd.clone().setMark(7).build())).isEqualTo(7);
+        assertThat(log.forkFrom(fromTheEnd.clone().setMark(8).build())).isEqualTo(6);
+        assertThat(log.lastPossibleMatch(fromTheEnd.clone().setMark(8).build())).isEqualTo(3);
+        assertThat(log.lastPossibleMatch(
+                        fromTheEnd.clone().setIndex(9).setMark(7).build()))
+                .isEqualTo(6);
+    }
+
+    private static Entry firstOfTerm2(long mark) {
+        return Messages.entry(4, 2).toBuilder().setData(TermStarts.marked(mark)).build();
     }
 
     private static long forkAfter(RaftLog log, long index, long term, long... terms) {
