@@ -3,7 +3,6 @@ package io.reactorraft.core;
 import com.google.protobuf.ByteString;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.MessageType;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,15 +78,18 @@ final class LeaderReads {
 
     /** The number of the newest read in eight bytes, the highest byte first. It is empty if no read waits for heartbeats. */
     ByteString heartbeatContext() {
-        return awaitHeartbeats()
-                ? ByteString.copyFrom(
-                        ByteBuffer.allocate(Long.BYTES).putLong(newest).array())
-                : ByteString.EMPTY;
+        byte[] bytes = new byte[awaitHeartbeats() ? Long.BYTES : 0];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) Long.rotateLeft(newest, (i + 1) * Byte.SIZE);
+        }
+        return ByteString.copyFrom(bytes);
     }
 
     void heartbeatAnswered(Progress member, ByteString context) {
-        long number =
-                context.size() == Long.BYTES ? context.asReadOnlyByteBuffer().getLong() : 0;
+        long number = 0;
+        for (int i = 0; context.size() == Long.BYTES && i < Long.BYTES; i++) {
+            number = (number << Byte.SIZE) | Byte.toUnsignedLong(context.byteAt(i));
+        }
         if (number > 0 && number <= newest) { // No heartbeat of this leader has carried any other number.
             member.confirmedRead = Math.max(member.confirmedRead, number);
             answerConfirmed();
