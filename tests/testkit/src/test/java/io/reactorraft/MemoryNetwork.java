@@ -224,6 +224,11 @@ public final class MemoryNetwork {
         Objects.requireNonNull(receivers.get(id)).refused(peerId, refusal);
     }
 
+    /** What the node says to this peer's handshake. Returns null if the peer is welcome. */
+    public Transport.@Nullable Refusal verdictOf(String id, Member peer) {
+        return Objects.requireNonNull(receivers.get(id)).judge(peer);
+    }
+
     public Transport transport(String id) {
         Link link = new Link(id);
         Link before = links.put(id, link);

@@ -110,12 +110,4 @@ class ExploreTest {
     private List<String> lines() {
         return out.toString().lines().toList();
     }
-
-    /** The log never names the learner's disk, and the learner has never heard of the member that leads in the end. */
-    @Test
-    void followersTellARemovedLearnerThatKnowsNoLeader() {
-        assertThat(run("replay", "--mode", "uniform", "--seed", "930000239", "--layer", "members"))
-                .isZero();
-        assertThat(lines()).anyMatch(line -> line.endsWith("n5 ends: REMOVED"));
-    }
 }
