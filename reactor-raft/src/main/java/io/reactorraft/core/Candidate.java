@@ -45,7 +45,7 @@ final class Candidate implements RoleState {
     /** A new candidate if this node may stand now, and otherwise the role that it has. */
     static RoleState ifFit(RoleState role, RoleContext context, Round round) {
         // A committed change that is not applied yet may have taken the vote from members whom this node would count.
-        boolean isFit = isEligible(context) && !context.log().mayHaveUnappliedConfChange();
+        boolean isFit = isEligible(context) && context.log().isConfiguredUpToCommit();
         return isFit ? new Candidate(context, round, role) : role;
     }
 

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  *   either ── the next entry is compacted ──▶ Installing
  *   Installing ── acceptance that reaches the log ──▶ Streaming;  ── the transfer has ended ──▶ Searching
  * </pre>
+ *
+ * <p>The status of a member calls these states probe, replicate and snapshot.
  */
 sealed interface Flow {
 

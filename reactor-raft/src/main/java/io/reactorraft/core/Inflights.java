@@ -14,37 +14,36 @@ final class Inflights {
 
     private record Append(long last, long bytes) {}
 
-    private final int maxMessages;
-    private final long maxBytes;
-
     private final ArrayDeque<Append> appends = new ArrayDeque<>(); // the oldest first
-    private long bytes;
+    private int messagesLeft;
+    private long bytesLeft;
 
     /** {@code maxBytes} 0: no limit. */
     Inflights(int maxMessages, long maxBytes) {
-        this.maxMessages = maxMessages;
-        this.maxBytes = maxBytes;
+        messagesLeft = maxMessages;
+        bytesLeft = maxBytes == 0 ? Long.MAX_VALUE : maxBytes;
     }
 
     /** A message whose last entry is {@code index} leaves. The window must not be full. */
     void add(long index, long size) {
         if (isFull()) {
-            throw new BrokenInvariantException("append to a follower beyond its window of " + maxMessages
-                    + " messages: paused followers must not be sent to");
+            throw new BrokenInvariantException("an append was sent to a follower whose window is full");
         }
         appends.add(new Append(index, size));
-        bytes += size;
+        messagesLeft--;
+        bytesLeft -= size;
     }
 
     /** Everything up to {@code index} has arrived. */
     void freeUpTo(long index) {
         while (!appends.isEmpty() && appends.getFirst().last <= index) {
-            bytes -= appends.removeFirst().bytes;
+            messagesLeft++;
+            bytesLeft += appends.removeFirst().bytes;
         }
     }
 
     boolean isFull() {
-        return appends.size() == maxMessages || (maxBytes != 0 && bytes >= maxBytes);
+        return Math.min(messagesLeft, bytesLeft) <= 0;
     }
 
     int count() {

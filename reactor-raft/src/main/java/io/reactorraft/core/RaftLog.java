@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftLog {
 
-    /** How much of the log is looked at in one go. */
-    private static final long SCAN_BYTES = 1 << 20;
-
     private final LogView view;
     private final PendingLog tail;
     private final Applying applying;
@@ -316,23 +313,19 @@ final class RaftLog {
     }
 
     /**
-     * Whether a change of the configuration may stand between what is applied and what is committed. Where the entries
-     * are not in memory the answer is yes: it is asked before campaigning, and waiting is safe.
+     * Whether the configuration in force is certainly that of the commit index. Committed entries never change, so each is looked at once.
+     * An entry that is not in memory may be a change: the question comes before a campaign, and waiting is safe.
      */
-    boolean mayHaveUnappliedConfChange() {
-        long from = Math.max(applying.applied(), configuredUpTo) + 1;
-        while (from <= commit) {
-            List<Entry> page = slice(from, commit + 1, SCAN_BYTES);
-            if (page == null) {
-                return true;
-            }
-            for (Entry entry : page) {
-                if (entry.getType() != EntryType.ENTRY_NORMAL) {
-                    return true;
-                }
-            }
-            from += page.size();
+    boolean isConfiguredUpToCommit() {
+        configuredUpTo(applied());
+        while (configuredUpTo < commit && isKnownToBeOrdinary(configuredUpTo + 1)) {
+            configuredUpTo++;
         }
-        return false;
+        return configuredUpTo >= commit;
+    }
+
+    private boolean isKnownToBeOrdinary(long index) {
+        List<Entry> inMemory = slice(index, index + 1, 0);
+        return inMemory != null && inMemory.get(0).getType() == EntryType.ENTRY_NORMAL;
     }
 }

@@ -20,7 +20,7 @@ class InflightsTest {
         assertThat(window.count()).isEqualTo(3);
         assertThatThrownBy(() -> window.add(4, 1))
                 .isInstanceOf(BrokenInvariantException.class)
-                .hasMessageContaining("window of 3 messages");
+                .hasMessageContaining("whose window is full");
     }
 
     @Test

@@ -253,16 +253,23 @@ class RaftLogTest {
                 .setType(EntryType.ENTRY_CONF_CHANGE_V2)
                 .build()));
         disk.append(entries(4, 1));
-        assertThat(log(0, 2, 100).mayHaveUnappliedConfChange())
-                .as("not committed")
-                .isFalse();
-        assertThat(log(0, 3, 100).mayHaveUnappliedConfChange()).isTrue();
-        assertThat(log(2, 4, 100).mayHaveUnappliedConfChange()).isTrue();
-        assertThat(log(3, 4, 100).mayHaveUnappliedConfChange()).as("applied").isFalse();
+        assertThat(log(0, 2, 100).isConfiguredUpToCommit()).as("not committed").isTrue();
+        assertThat(log(0, 3, 100).isConfiguredUpToCommit()).isFalse();
+        assertThat(log(2, 4, 100).isConfiguredUpToCommit()).isFalse();
+        assertThat(log(3, 4, 100).isConfiguredUpToCommit()).as("applied").isTrue();
         disk.evictUpTo(4);
-        assertThat(log(3, 4, 100).mayHaveUnappliedConfChange())
+        assertThat(log(3, 4, 100).isConfiguredUpToCommit())
                 .as("nobody can tell")
-                .isTrue();
-        assertThat(log(4, 4, 100).mayHaveUnappliedConfChange()).isFalse();
+                .isFalse();
+        assertThat(log(4, 4, 100).isConfiguredUpToCommit()).isTrue();
+    }
+
+    @Test
+    void anEntryThatWasLookedAtMayLeaveTheMemory() {
+        disk.append(entries(1, 1, 1));
+        RaftLog log = log(0, 2, 100);
+        assertThat(log.isConfiguredUpToCommit()).isTrue();
+        disk.evictUpTo(2);
+        assertThat(log.isConfiguredUpToCommit()).isTrue();
     }
 }

@@ -72,7 +72,7 @@ final class InteractionEnvironment implements ScriptEnvironment {
         table.put("process-apply-thread", line -> workOnce(Phase.APPLY, nodes(line)));
         table.put("process-ready", line -> workOnce(Phase.READY, nodes(line)));
         table.put("send-snapshot", line -> sendSnapshot(node(line), node(line.positional(1))));
-        table.put("stabilize", this::stabilize);
+        table.put("stabilize", line -> cluster.stabilize(line.positional().isEmpty() ? cluster.nodes() : nodes(line)));
         // Questions.
         table.put("raft-log", line -> printLog(node(line)));
         table.put(
@@ -110,7 +110,13 @@ final class InteractionEnvironment implements ScriptEnvironment {
         if (command == null) {
             throw directive.unknown();
         }
-        command.run(directive);
+        // Any command may have a log level of its own.
+        Optional<String> level = directive.value("log-level");
+        if (level.isEmpty()) {
+            command.run(directive);
+        } else {
+            output.during(isQuiet(level.get()), () -> command.run(directive));
+        }
     }
 
     private ScriptedNode node(Directive directive) throws CommandException {
@@ -194,20 +200,6 @@ final class InteractionEnvironment implements ScriptEnvironment {
         }
         if (moved.isEmpty()) {
             output.print("no messages");
-        }
-    }
-
-    private void stabilize(Directive directive) throws CommandException {
-        List<ScriptedNode> named = nodes(directive);
-        Optional<String> level = directive.value("log-level");
-        boolean before = output.isQuiet();
-        if (level.isPresent()) {
-            output.quiet(isQuiet(level.get()));
-        }
-        try {
-            cluster.stabilize(named.isEmpty() ? cluster.nodes() : named);
-        } finally {
-            output.quiet(before);
         }
     }
 

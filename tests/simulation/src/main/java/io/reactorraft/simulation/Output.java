@@ -17,12 +17,19 @@ final class Output {
         void run() throws CommandException;
     }
 
-    boolean isQuiet() {
-        return quiet;
-    }
-
     void quiet(boolean newQuiet) {
         quiet = newQuiet;
+    }
+
+    /** The step is quiet or not, whatever holds before and after it. */
+    void during(boolean isStepQuiet, Step step) throws CommandException {
+        boolean before = quiet;
+        quiet = isStepQuiet;
+        try {
+            step.run();
+        } finally {
+            quiet = before;
+        }
     }
 
     /** Prints the text, which may have several lines. */

@@ -6,20 +6,17 @@ import io.reactorraft.core.Ready;
 import io.reactorraft.core.ScriptedCore;
 import io.reactorraft.core.StepOutcome;
 import io.reactorraft.core.Write;
-import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
-import io.reactorraft.proto.SnapshotMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.stream.Stream;
 
 /**
  * Drives a core as the runtime does: writes and committed entries wait in a queue each, until the script has them carried out. Scripts show
@@ -67,28 +64,43 @@ final class StorageThreads {
 
     private Job jobOf(Write write) {
         storage.expect(write);
-        HardState state = Objects.requireNonNullElse(write.hardState(), HardState.getDefaultInstance());
-        SnapshotMetadata snapshot = Objects.requireNonNullElse(write.snapshot(), SnapshotMetadata.getDefaultInstance());
-        Message.Builder shown = message(MessageType.MSG_STORAGE_APPEND, id, Ids.APPEND_THREAD)
-                .setTerm(state.getTerm())
-                .setVote(state.getVote())
-                .setCommit(state.getCommit())
-                .setSnapshot(snapshot)
-                .addAllEntries(write.entries());
-        List<Parcel> results = new ArrayList<>(Parcel.of(write.releases()));
-        // Scripts show a report only if the core waits for one, with the last entry that it is about.
-        Optional<Entry> last = ScriptedCore.lastUnconfirmedEntry(core);
-        if (last.isPresent() || write.snapshot() != null) {
-            Message.Builder report = message(MessageType.MSG_STORAGE_APPEND_RESPONSE, Ids.APPEND_THREAD, id)
-                    .setTerm(core.term())
-                    .setSnapshot(snapshot);
-            last.ifPresent(entry -> report.setLogTerm(entry.getTerm()).setIndex(entry.getIndex()));
-            results.add(new Parcel(report.build(), own -> {
-                own.written(write.number());
-                return StepOutcome.TAKEN;
-            }));
-        }
-        return new Job(shown.build(), () -> storage.carryOut(write), results);
+        Stream<Parcel> report = Stream.of(subjectOfReport(write))
+                .filter(subject -> !subject.equals(Message.getDefaultInstance()))
+                .map(subject -> reportOn(subject, write.number()));
+        return new Job(
+                requestFor(write),
+                () -> storage.carryOut(write),
+                Stream.concat(Parcel.of(write.releases()).stream(), report).toList());
+    }
+
+    private Message requestFor(Write write) {
+        Message.Builder request = message(MessageType.MSG_STORAGE_APPEND, id, Ids.APPEND_THREAD);
+        Optional.ofNullable(write.hardState())
+                .ifPresent(state -> request.setTerm(state.getTerm())
+                        .setVote(state.getVote())
+                        .setCommit(state.getCommit()));
+        Optional.ofNullable(write.snapshot()).ifPresent(request::setSnapshot);
+        return request.addAllEntries(write.entries()).build();
+    }
+
+    /** What the core waits to hear of, in the fields in which scripts show it. Scripts show no report that is about nothing. */
+    private Message subjectOfReport(Write write) {
+        Message.Builder subject = Message.newBuilder();
+        Optional.ofNullable(write.snapshot()).ifPresent(subject::setSnapshot);
+        ScriptedCore.lastUnconfirmedEntry(core)
+                .ifPresent(entry -> subject.setLogTerm(entry.getTerm()).setIndex(entry.getIndex()));
+        return subject.build();
+    }
+
+    private Parcel reportOn(Message subject, long writeNumber) {
+        Message shown = message(MessageType.MSG_STORAGE_APPEND_RESPONSE, Ids.APPEND_THREAD, id)
+                .setTerm(core.term())
+                .mergeFrom(subject)
+                .build();
+        return new Parcel(shown, own -> {
+            own.written(writeNumber);
+            return StepOutcome.TAKEN;
+        });
     }
 
     private Job jobOf(ApplyBatch committed) {
