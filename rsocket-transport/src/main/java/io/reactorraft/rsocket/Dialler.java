@@ -4,12 +4,14 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslHandler;
 import io.reactorraft.proto.Hello;
 import io.reactorraft.proto.HelloReply;
+import io.reactorraft.rsocket.internal.frames.ExplainedSocket;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.FrameGuard;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.rsocket.internal.frames.KeepAlive;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.reactorraft.rsocket.internal.frames.Purpose;
+import io.reactorraft.rsocket.internal.frames.QuietlyClosing;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.rsocket.internal.network.Loops;
@@ -137,6 +139,7 @@ final class Dialler {
                 .fragment(FRAGMENT_BYTES)
                 .maxInboundPayloadSize(maxPayloadBytes(config))
                 .connect(new Established(connection))
+                .map(socket -> new ExplainedSocket(socket, connection))
                 .flatMap(socket -> askForVerdict(socket, null)
                         .map(reply -> {
                             checkCertificate(
@@ -244,7 +247,7 @@ final class Dialler {
 
         @Override
         public Mono<io.rsocket.DuplexConnection> connect() {
-            return Mono.just(connection);
+            return Mono.just(new QuietlyClosing(connection));
         }
 
         @Override

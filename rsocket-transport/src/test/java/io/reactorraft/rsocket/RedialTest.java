@@ -75,9 +75,10 @@ class RedialTest {
     @Test
     void isFoundOutWhenItHangsThoughItsConnectionsStand() {
         CountDownLatch hang = new CountDownLatch(1);
-        try (Cluster cluster = new Cluster(RSocketTransportConfig.defaults()
-                .withIoThreads(1)
-                .withKeepAlive(Duration.ofMillis(500), Duration.ofSeconds(3)))) {
+        try (LogCapture reactor = LogCapture.of("reactor.core");
+                Cluster cluster = new Cluster(RSocketTransportConfig.defaults()
+                        .withIoThreads(1)
+                        .withKeepAlive(Duration.ofMillis(500), Duration.ofSeconds(3)))) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");
             Cluster.introduce(a, b);
@@ -92,6 +93,7 @@ class RedialTest {
 
             hang.countDown();
             a.awaitWayTo(b);
+            assertThat(reactor.containing("onErrorDropped")).isEmpty();
         }
     }
 

@@ -259,6 +259,12 @@ public final class FrameConnection implements DuplexConnection {
         return closed.asMono();
     }
 
+    /** Why the connection has failed; null if it stands, or was closed in order. */
+    @Nullable
+    Throwable failure() {
+        return failure;
+    }
+
     @Override
     public boolean isDisposed() {
         return closing.get() || terminated;

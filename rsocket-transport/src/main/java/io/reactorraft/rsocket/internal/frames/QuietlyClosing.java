@@ -9,8 +9,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * An accepted connection as RSocket sees it: its end is never an error. RSocket 1.1.3 subscribes to that end without a handler, so each
- * connection with junk would put a stack trace into the log.
+ * A connection as RSocket sees it: its end is never an error. RSocket 1.1.3 subscribes to that end without a handler, so each
+ * connection with junk, and each peer that is killed, would put a stack trace into the log.
  */
 public record QuietlyClosing(DuplexConnection connection) implements DuplexConnection {
     @Override
