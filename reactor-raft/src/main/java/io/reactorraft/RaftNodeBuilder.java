@@ -215,7 +215,7 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
-    /** Where this node listens, {@code host:port}; unless set, at its address. */
+    /** Where this node listens, {@code host:port}; unless set, at its address. With a store and no address, port 0 takes a free port. */
     public RaftNodeBuilder<C, R> listen(String listen) {
         this.listen = listen;
         return this;

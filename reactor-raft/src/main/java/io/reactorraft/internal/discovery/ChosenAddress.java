@@ -13,6 +13,8 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /** Chooses the address of an instance that no list names. */
@@ -22,7 +24,25 @@ final class ChosenAddress {
 
     private static final Set<String> ALL_INTERFACES = Set.of("0.0.0.0", "[::]");
 
+    private static final String ANY_PORT = ":0";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ChosenAddress.class);
+
     private ChosenAddress() {}
+
+    /** Whether the setting leaves the port to the system. */
+    static boolean takesAnyPort(String listen) {
+        return listen.endsWith(ANY_PORT);
+    }
+
+    /** Where an instance with this setting and this address listens. */
+    static String listener(String listen, String address) {
+        return takesAnyPort(listen) ? hostOf(listen) + address.substring(address.lastIndexOf(':')) : listen;
+    }
+
+    private static String hostOf(String listen) {
+        return listen.substring(0, Math.max(0, listen.lastIndexOf(':')));
+    }
 
     /**
      * Emits {@code host:port}.
@@ -38,23 +58,30 @@ final class ChosenAddress {
     private static String choose(String storeHost, @Nullable String listen, int port) throws IOException {
         if (listen == null) {
             InetAddress host = host(storeHost);
-            return spelled(host) + ":" + (port == 0 ? freePort(host) : port);
+            String address = spelled(host) + ":" + (port == 0 ? freePort(host) : port);
+            if (!host.isLoopbackAddress() && sourceTowards(storeHost).allMatch(InetAddress::isLoopbackAddress)) {
+                LOG.info(
+                        "This instance listens at {}, which its network can reach. The store is on this machine or at an unknown host,"
+                                + " and does not show where the other instances are. If all instances run on this machine, set listen"
+                                + " (reactor-raft.listen) to 127.0.0.1:0",
+                        address);
+            }
+            return address;
         }
-        int colon = Math.max(0, listen.lastIndexOf(':'));
-        return ALL_INTERFACES.contains(listen.substring(0, colon))
-                ? spelled(host(storeHost)) + listen.substring(colon)
-                : listen;
+        String host = hostOf(listen);
+        String bound =
+                takesAnyPort(listen) ? ":" + bind(InetAddress.getByName(host), 0) : listen.substring(host.length());
+        return (ALL_INTERFACES.contains(host) ? spelled(host(storeHost)) : host) + bound;
     }
 
     /** A store on loopback may be a proxy, and says nothing of where the other instances are. */
     private static InetAddress host(String storeHost) throws SocketException {
-        Stream<InetAddress> routed = storeHost.isEmpty() ? Stream.empty() : sourceTowards(storeHost);
         Stream<InetAddress> all = NetworkInterface.networkInterfaces()
                 .filter(ChosenAddress::isUp)
                 .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
                 .flatMap(NetworkInterface::inetAddresses)
                 .sorted(Comparator.comparing(each -> !(each instanceof Inet4Address)));
-        return Stream.concat(routed, all)
+        return Stream.concat(sourceTowards(storeHost), all)
                 .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress() && !each.isAnyLocalAddress())
                 .findFirst()
                 .orElseGet(InetAddress::getLoopbackAddress);
@@ -70,6 +97,9 @@ final class ChosenAddress {
 
     /** Asks the routing table. Connecting a datagram socket sends nothing. */
     private static Stream<InetAddress> sourceTowards(String host) {
+        if (host.isEmpty()) {
+            return Stream.empty();
+        }
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(host, DEFAULT_PORT));
             return Stream.of(socket.getLocalAddress());

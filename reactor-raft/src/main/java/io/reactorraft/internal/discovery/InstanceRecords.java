@@ -16,6 +16,7 @@ record InstanceRecords(
         KeptMachines machines,
         Reports reports,
         GroupGap gap,
+        Reachability reachability,
         @Nullable StoreAccess store) {
 
     static InstanceRecords of(Instance instance) {
@@ -29,6 +30,7 @@ record InstanceRecords(
                 new KeptMachines(instance),
                 new Reports(instance, listing, readiness, store == null ? List::of : store.health()::alarms),
                 new GroupGap(),
+                new Reachability(),
                 store);
     }
 

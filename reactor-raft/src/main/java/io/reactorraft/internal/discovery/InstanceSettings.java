@@ -70,7 +70,7 @@ public record InstanceSettings(
                 clusterId,
                 groupId,
                 new Member(id, at, !seeds.isEmpty(), tags),
-                listen == null ? at : listen,
+                listen == null ? at : ChosenAddress.listener(listen, at),
                 List.of(),
                 Set.of(),
                 directory,

@@ -194,6 +194,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         GroupBegan before = group;
         boolean isNew = before == null || !before.id().equals(now.id());
         records.readiness().caughtUp();
+        records.reachability().admitted();
         if (isLeaving) { // it was told so while it joined
             member.prepareToStop().subscribe(nothing -> {}, instance.lifecycle()::fail);
         }

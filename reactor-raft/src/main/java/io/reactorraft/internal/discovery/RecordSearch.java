@@ -28,6 +28,9 @@ final class RecordSearch {
     /** After the lease, an instance leaves the takeover to a living member or a newer state for so long. They may hang, or lack the store. */
     static final Duration LONGEST_YIELD = Duration.ofSeconds(15);
 
+    /** After the lease, an instance that the group could not reach leaves the takeover to others for so long. A pod needs time to start. */
+    static final Duration UNREACHABLE_YIELD = Duration.ofMinutes(2);
+
     /** An answer counts for so long, since a survivor closes its port between two memberships. */
     private static final Duration MEMORY = Duration.ofSeconds(3);
 
@@ -140,6 +143,15 @@ final class RecordSearch {
             records.readiness().signOfGroup();
             return Mono.just(new Search.Join(seen.record().getOrigin(), seeds));
         }
+        if (yieldsAsUnreachable(seen)) {
+            records.readiness().signOfGroup();
+            waits(
+                    "The last group could not reach this instance at "
+                            + records.listing().address() + ". So for " + UNREACHABLE_YIELD.toSeconds()
+                            + " s after the lease it leaves the next group to others.",
+                    List.of());
+            return Mono.empty();
+        }
         Answer better = betterThanThis(seen, answers);
         boolean yields =
                 better != null && seen.unrenewedFor().compareTo(seen.lasts().plus(LONGEST_YIELD)) < 0;
@@ -157,6 +169,13 @@ final class RecordSearch {
                     store.health().cannotInherit("");
                 }))
                 .onErrorResume(UnreadableException.class, error -> refuse(seen, error));
+    }
+
+    private boolean yieldsAsUnreachable(Sighting seen) {
+        return records.reachability().isInDoubt()
+                && !isFresh(seen)
+                && !seen.isUnusedBy(id)
+                && seen.unrenewedFor().compareTo(seen.lasts().plus(UNREACHABLE_YIELD)) < 0;
     }
 
     private static boolean isFresh(Sighting seen) {

@@ -58,9 +58,9 @@ final class RecordSource implements GroupSource {
     /** Two processes on one machine may have found the same port free. */
     @Override
     public boolean givesPortUp() {
-        boolean isFreeToChoose = fixedPort() == 0
-                && instance.settings().address() == null
-                && instance.settings().listen() == null;
+        String listen = instance.settings().listen();
+        boolean isFreeToChoose = instance.settings().address() == null
+                && (listen == null ? fixedPort() == 0 : ChosenAddress.takesAnyPort(listen));
         if (isFreeToChoose) {
             records.listing().chose(null);
         }

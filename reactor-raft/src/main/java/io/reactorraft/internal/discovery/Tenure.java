@@ -107,7 +107,7 @@ final class Tenure<C, R> {
                     return opened.open(ByteString.copyFrom(bootId)).thenReturn(opened);
                 })
                 .onErrorResume(
-                        error -> isOfThePort(error) && made.givesPortUp(),
+                        error -> isOfTheAddress(error) && made.givesPortUp(),
                         taken -> instance.pause(RecordSearch.PAUSE).then(Mono.empty()));
     }
 
@@ -115,7 +115,7 @@ final class Tenure<C, R> {
         return Objects.requireNonNull(source);
     }
 
-    private static boolean isOfThePort(Throwable error) {
+    private static boolean isOfTheAddress(Throwable error) {
         return error instanceof StartRefusedException refused && refused.kind() == StartRefusedException.Kind.ADDRESS;
     }
 
@@ -195,6 +195,8 @@ final class Tenure<C, R> {
     private Mono<GroupWatch.Farewell> endOf(LocalNode<C, R> node) {
         return node.closed()
                 .map(ending -> "was removed from its group")
+                .doOnError(
+                        Tenure::isOfTheAddress, error -> records.reachability().refusedAsUnreachable())
                 .onErrorResume(Tenure::isRefusal, error -> Mono.just("is refused by its group: " + error.getMessage()))
                 .map(reason -> new GroupWatch.Farewell(reason, null))
                 .publishOn(instance.control());

@@ -23,7 +23,9 @@ final class Blobs {
 
     static final String STATE = "state-";
     static final String CLAIMS = "claims-";
-    static final int PIECE_BYTES = GroupStore.MAX_VALUE_BYTES - Envelope.HEAD_BYTES;
+
+    /** A driver may send bytes as text of twice their size, and MySQL may take no more than 1 MiB in a packet. */
+    static final int PIECE_BYTES = GroupStore.MAX_VALUE_BYTES / 2;
 
     private static final Pattern NAME = Pattern.compile("(state-|claims-)([0-9]{1,18})-([0-9]{1,18})-(.+)-[0-9]+");
 

@@ -20,8 +20,11 @@ import reactor.core.publisher.Mono;
  */
 final class StateSaver {
 
-    /** Between two saves, and a second more for each piece beyond the first. */
+    /** Between two saves. */
     static final Duration PAUSE = Duration.ofSeconds(10);
+
+    /** The pause is a second longer for so many bytes of the state, so that a large state loads the store no more than this. */
+    private static final long BYTES_PER_SECOND = 512 * 1024;
 
     private final StoreAccess store;
     private final StoreContext context;
@@ -72,8 +75,8 @@ final class StateSaver {
         } else if (saved != null && isPublished && saved.nanos() - unsavedNanos > 0) {
             unsavedNanos = saved.nanos();
         }
-        Duration pause = (leaves() ? Duration.ZERO : PAUSE)
-                .plusSeconds(Math.max(0, record.getState().getPieces() - 1));
+        Duration pause =
+                (leaves() ? Duration.ZERO : PAUSE).plusSeconds(record.getState().getBytes() / BYTES_PER_SECOND);
         if (!isAtWork && (endedNanos == null || context.since(endedNanos).compareTo(pause) >= 0)) {
             save(now.changes());
         }

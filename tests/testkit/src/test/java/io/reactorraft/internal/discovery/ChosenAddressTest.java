@@ -37,4 +37,14 @@ class ChosenAddressTest {
                     .verifyComplete();
         }
     }
+
+    @Test
+    void takesAFreePortForPortZeroAndListensThere() {
+        String address =
+                String.valueOf(ChosenAddress.towards("", "127.0.0.1:0", 7005).block());
+        assertThat(address).matches("127\\.0\\.0\\.1:[1-9]\\d+").doesNotEndWith(":7005");
+        assertThat(ChosenAddress.listener("127.0.0.1:0", address)).isEqualTo(address);
+        assertThat(ChosenAddress.listener("0.0.0.0:0", "10.0.0.1:40123")).isEqualTo("0.0.0.0:40123");
+        assertThat(ChosenAddress.listener("0.0.0.0:7001", "10.0.0.1:80")).isEqualTo("0.0.0.0:7001");
+    }
 }

@@ -78,6 +78,8 @@ final class Deployment {
     private final InMemoryNetwork network = new InMemoryNetwork(time, 1);
     private final Set<Pod> isolated = new LinkedHashSet<>();
 
+    private @Nullable String listenElsewhere;
+
     Deployment() {
         time.advanceTimeTo(Instant.parse("2026-01-01T00:00:00Z"));
     }
@@ -97,7 +99,7 @@ final class Deployment {
         private Pod(int version) {
             state = new Words(version);
             node = new RenewingNode<>(
-                    settings(address, null), services(), new Machines<>(state, parts.get()), threads());
+                    settings(address, listenElsewhere), services(), new Machines<>(state, parts.get()), threads());
         }
 
         /** As this process, but without a given address. */
@@ -219,6 +221,14 @@ final class Deployment {
         pod.group().groups().subscribe(pod.groups::add);
         pod.node.leadership().subscribe(pod.leaderships::add);
         return pod;
+    }
+
+    /** The others look for this process at an address where nobody listens. */
+    Pod startUnreachable() {
+        listenElsewhere = "10.9.9.9:7001";
+        Pod pod = add(1);
+        listenElsewhere = null;
+        return start(pod);
     }
 
     Pod start(Pod pod) {

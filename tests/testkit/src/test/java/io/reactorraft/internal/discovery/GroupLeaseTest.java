@@ -196,4 +196,33 @@ class GroupLeaseTest {
 
         assertThat(newcomer.isReady()).isFalse();
     }
+
+    /** The one pod is restarted beside a laptop that reaches it, and that it cannot reach. */
+    private Pod laptopAfterItsPodHasStopped() {
+        Pod pod = pods.bootstrap(1).get(0);
+        Pod laptop = pods.startUnreachable();
+        pass(30);
+        pods.await(pod.node.stop());
+        pods.pass(RecordSearch.UNREACHABLE_YIELD.minusSeconds(10));
+        assertThat(laptop.leads()).isFalse();
+        assertThat(laptop.alarm(Alarm.Kind.NOT_FOUNDED)).contains("could not reach this instance at " + laptop.address);
+        return laptop;
+    }
+
+    @Test
+    void isNotBegunByAnInstanceThatTheLastGroupCouldNotReach() {
+        Pod laptop = laptopAfterItsPodHasStopped();
+        Pod next = pods.start();
+        pass(300);
+
+        assertThat(next.leads()).isTrue();
+        assertThat(laptop.groups).isEmpty();
+    }
+
+    @Test
+    void isBegunByThatInstanceIfNoOtherComes() {
+        Pod laptop = laptopAfterItsPodHasStopped();
+
+        pods.until(laptop::leads);
+    }
 }

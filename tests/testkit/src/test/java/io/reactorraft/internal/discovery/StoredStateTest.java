@@ -107,6 +107,10 @@ class StoredStateTest {
         pods.await(pod.node.propose("fits"));
         pass(15);
         assertThat(pod.alarm(Alarm.Kind.STATE_NOT_SAVED)).contains("has 25 MiB");
+        assertThat(store.dump("state-").values())
+                .as("pieces that fit into a packet of 1 MiB as text")
+                .isNotEmpty()
+                .allMatch(piece -> 2 * piece.value().remaining() < 1_000_000);
 
         pod.state.words.addAll(Collections.nCopies(8, mebibyte));
         pods.await(pod.node.propose("too much"));
