@@ -17,17 +17,23 @@ final class Diagnosis {
     private static final Pattern SECRET =
             Pattern.compile("(?i)((?:jdbc|r2dbcs?):\\w+:|(?:password|pwd)\\d?\\s*=|://(?=\\S*:.*@)).*");
 
+    private static final String ADD_KEY = "ALTER TABLE reactor_raft ADD PRIMARY KEY (group_name, record_name)";
+
     private Diagnosis() {}
 
-    /** Always fails. It asks the connection for its user if a right is missing. */
+    /** Always fails. It asks the connection for its schema if the table is missing, and for its user if a right is. */
     static <T> Mono<T> explain(Link link, Throwable error) {
         if (error instanceof DatabaseException) {
             return Mono.error(error);
         }
         return switch (link.faultOf(error)) {
             case NO_TABLE ->
-                Mono.error(new SchemaException(
-                        "The table reactor_raft was not found.", link.dialect().createTable(), safe(error)));
+                placeOf(link)
+                        .flatMap(place -> Mono.error(new SchemaException(
+                                "The table reactor_raft was not found" + place + ".",
+                                link.dialect().createTable(),
+                                safe(error))));
+            case NO_KEY -> Mono.error(noKey());
             case NO_RIGHT ->
                 link.query("SELECT CURRENT_USER", List.of(String.class))
                         .map(rows -> rows.get(0).get(0, String.class).orElseThrow())
@@ -37,6 +43,31 @@ final class Diagnosis {
             case DUPLICATE, CONFLICT, OTHER ->
                 Mono.error(failure("A statement on the table reactor_raft has failed", error));
         };
+    }
+
+    private static Mono<String> placeOf(Link link) {
+        return link.query(link.dialect().schemaQuery(), List.of(String.class))
+                .map(rows -> rows.get(0).get(0, String.class).orElse(""))
+                .map(schema -> schema.isEmpty()
+                        ? ", since the connection has no schema that it may use"
+                        : " in the schema " + schema)
+                .onErrorReturn("");
+    }
+
+    static SchemaException noKey() {
+        return new SchemaException(
+                "The table reactor_raft lacks its primary key, so no record is added to it. A restore that is under way adds the key last.",
+                ADD_KEY,
+                null);
+    }
+
+    static SchemaException severalRows(String group, String name) {
+        return new SchemaException(
+                "The table reactor_raft lacks its primary key, and has several rows for the record " + name + " of "
+                        + group
+                        + ". Stop all instances, and delete all of these rows but the one with the highest version.",
+                ADD_KEY,
+                null);
     }
 
     private static SchemaException noRight(Dialect dialect, String user, Throwable error) {

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What differs between the databases. MariaDB speaks as MySQL does. */
@@ -59,10 +60,34 @@ enum Dialect {
                 + " FROM (SELECT 1 AS n) one_row LEFT JOIN reactor_raft ON " + condition;
     }
 
-    String insert() {
-        String insert = "INSERT INTO reactor_raft (version, content, group_name, record_name) VALUES (?, ?, ?, ?)";
-        // PostgreSQL would log each lost race as an error.
-        return this == POSTGRESQL ? insert + " ON CONFLICT DO NOTHING" : insert;
+    /** An insert of these rows. PostgreSQL would log each lost race as an error. With the columns, it also refuses a table without the key. */
+    String insert(String columnsAndRows) {
+        String insert = "INSERT INTO reactor_raft " + columnsAndRows;
+        return this == POSTGRESQL ? insert + " ON CONFLICT (group_name, record_name) DO NOTHING" : insert;
+    }
+
+    /** A query that has a row if the table has its key. Empty if {@link #insert} fails without the key. */
+    Optional<String> keyQuery() {
+        String ofTheKey =
+                " HAVING COUNT(*) = 2 AND SUM(CASE WHEN LOWER(column_name) IN ('group_name', 'record_name') THEN 1 END) = 2";
+        return switch (this) {
+            case POSTGRESQL -> Optional.empty();
+            case MYSQL ->
+                Optional.of("SELECT 1 FROM information_schema.statistics WHERE table_schema = DATABASE()"
+                        + " AND table_name = 'reactor_raft' AND non_unique = 0 GROUP BY index_name" + ofTheKey);
+            case H2 ->
+                Optional.of("SELECT 1 FROM INFORMATION_SCHEMA.INDEX_COLUMNS WHERE LOWER(TABLE_NAME) = 'reactor_raft'"
+                        + " AND IS_UNIQUE GROUP BY INDEX_SCHEMA, INDEX_NAME" + ofTheKey);
+        };
+    }
+
+    /** A query for the schemas in which the connection looks for tables, as one text. */
+    String schemaQuery() {
+        return switch (this) {
+            case POSTGRESQL -> "SELECT array_to_string(current_schemas(false), ', ')";
+            case MYSQL -> "SELECT DATABASE()";
+            case H2 -> "SELECT CURRENT_SCHEMA";
+        };
     }
 
     /** MySQL gets bytes, so that the character set of the connection does not matter. */
@@ -97,6 +122,7 @@ enum Dialect {
             case POSTGRESQL ->
                 switch (String.valueOf(sqlState)) {
                     case "42P01" -> Fault.NO_TABLE;
+                    case "42P10" -> Fault.NO_KEY;
                     case "42501" -> Fault.NO_RIGHT;
                     case "23505", "42P07", "42710" -> Fault.DUPLICATE;
                     case "40001", "40P01" -> Fault.CONFLICT;

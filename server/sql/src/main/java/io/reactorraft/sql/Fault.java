@@ -4,6 +4,7 @@ package io.reactorraft.sql;
 enum Fault {
     NO_TABLE,
     NO_RIGHT,
+    NO_KEY,
     DUPLICATE,
     /** The database has rolled the statement back in favour of another. */
     CONFLICT,

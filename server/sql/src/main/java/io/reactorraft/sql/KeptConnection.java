@@ -15,7 +15,7 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Runs calls in turn on one connection, and replaces the connection when it fails or hangs. An attempt to connect belongs to no call, so a
+ * Runs calls in turn on one connection, and replaces the connection when it fails, hangs or is old. An attempt to connect belongs to no call, so a
  * slow attempt serves a later call.
  *
  * <p><b>Threads.</b> Any thread may subscribe. The serial scheduler owns the state, and signals.
@@ -34,14 +34,20 @@ final class KeptConnection {
     /** A connection that was idle for longer is tested first. A leader's renewals come more often, and need no test. */
     static final Duration MAX_IDLE = Duration.ofSeconds(2);
 
+    /** An older connection is replaced, as pools do by default. Its user may be rotated away, or its server may be drained. */
+    static final Duration MAX_AGE = Duration.ofMinutes(30);
+
     /** While calls wait, an attempt to connect is joined by another after this time. */
     static final Duration CONNECT_INTERVAL = Duration.ofSeconds(2);
 
-    /** Unanswered attempts. None is cancelled: JDBC has no way, and drivers of R2DBC lose the connection that is on its way. */
-    static final int MAX_ATTEMPTS = 64;
-
-    /** Further attempts are a {@link #TIMEOUT} apart, so that a server which is silent for half an hour does not use them all up. */
+    /** After so many unanswered attempts in a row, attempts are two intervals apart. */
     static final int QUICK_ATTEMPTS = 16;
+
+    /**
+     * After so many, which takes eight minutes, they are a {@link #TIMEOUT} apart. An unanswered attempt may hold a socket: JDBC has no way
+     * to cancel it, and drivers of R2DBC keep the socket if it is cancelled.
+     */
+    static final int FREQUENT_ATTEMPTS = 128;
 
     private final Mono<Link> connector;
     private final Scheduler serial;
@@ -50,9 +56,12 @@ final class KeptConnection {
     private final Sinks.Empty<Void> released = Sinks.empty();
 
     private @Nullable Link link;
+    private @Nullable Link successor; // takes over between two calls
     private @Nullable Call<?> running;
     private @Nullable Disposable connectPause;
-    private int attempts;
+    private long attempts;
+    private long lastAnsweredAttempt;
+    private long replaceAtNanos;
     private long lastUsedNanos;
     private int closingLinks;
     private boolean closed;
@@ -62,7 +71,7 @@ final class KeptConnection {
         this.serial = serial;
     }
 
-    /** Any error of the work costs the connection, except a {@link SchemaException}. */
+    /** Any error of the work costs the connection. Even a missing table may be the fault of a user that was dropped. */
     <T> Mono<T> call(Function<Link, Mono<T>> work) {
         return Mono.defer(() -> {
             if (calls.incrementAndGet() > MAX_CALLS) {
@@ -104,6 +113,13 @@ final class KeptConnection {
         if (running != null) {
             return;
         }
+        if (successor != null) {
+            dropLink(Link::release);
+            link = successor;
+            successor = null;
+            lastUsedNanos = now();
+            replaceAtNanos = now() + MAX_AGE.toNanos();
+        }
         if (closed) {
             dropLink(Link::release);
             if (closingLinks == 0) {
@@ -119,7 +135,16 @@ final class KeptConnection {
                 test.cancel();
             } else {
                 waiting.remove().run(link);
+                replaceIfOld();
             }
+        }
+    }
+
+    /** The old connection serves until the new one is there, so an exhausted pool or a wrong password stops nothing. */
+    private void replaceIfOld() {
+        if (now() - replaceAtNanos >= 0) {
+            replaceAtNanos = now() + MAX_AGE.toNanos();
+            connect();
         }
     }
 
@@ -127,34 +152,42 @@ final class KeptConnection {
         if (connectPause != null) {
             return;
         }
-        if (attempts == MAX_ATTEMPTS) {
-            failWaiting(new DatabaseException(MAX_ATTEMPTS
-                    + " attempts to connect to the database have no answer. Give the driver or its pool a timeout."));
-            return;
-        }
-        attempts++;
-        connectPause = postAfter(
-                (attempts < QUICK_ATTEMPTS ? CONNECT_INTERVAL : TIMEOUT).toNanos(), () -> connectPause = null);
-        connector.subscribe(arrived -> post(() -> connected(arrived)), error -> post(() -> notConnected(error)));
+        long attempt = ++attempts;
+        boolean isForAge = link != null;
+        connectPause = postAfter(pauseAfter(attempt - lastAnsweredAttempt).toNanos(), () -> connectPause = null);
+        connector.subscribe(
+                arrived -> post(() -> connected(arrived, isForAge)), error -> post(() -> notConnected(attempt, error)));
     }
 
-    private void connected(Link arrived) {
-        attempts--;
-        endConnectPause();
-        if (link == null && !closed) {
-            link = arrived;
-            lastUsedNanos = now();
+    private static Duration pauseAfter(long unanswered) {
+        if (unanswered < QUICK_ATTEMPTS) {
+            return CONNECT_INTERVAL;
+        }
+        return unanswered < FREQUENT_ATTEMPTS ? CONNECT_INTERVAL.multipliedBy(2) : TIMEOUT;
+    }
+
+    private void connected(Link arrived, boolean isForAge) {
+        answered();
+        if ((link == null || isForAge) && successor == null && !closed) {
+            successor = arrived;
         } else {
             awaitClosing(arrived.release());
         }
     }
 
-    private void notConnected(Throwable error) {
-        attempts--;
-        endConnectPause();
-        if (link == null) {
+    private void notConnected(long attempt, Throwable error) {
+        if (attempt == attempts) { // the end of an older attempt says nothing of the server as it is now
+            answered();
+        }
+        if (link == null && successor == null) {
             failWaiting(Diagnosis.noConnection(error));
         }
+    }
+
+    /** The server answers again, so the attempts of this outage do not slow those of the next one down. */
+    private void answered() {
+        lastAnsweredAttempt = attempts;
+        endConnectPause();
     }
 
     private void endConnectPause() {
@@ -227,7 +260,7 @@ final class KeptConnection {
                                 value.ifPresentOrElse(result::tryEmitValue, result::tryEmitEmpty);
                             }),
                             error -> post(() -> {
-                                finish(error instanceof SchemaException);
+                                finish(false);
                                 result.tryEmitError(error);
                             }));
         }

@@ -7,6 +7,7 @@ import io.r2dbc.spi.R2dbcException;
 import io.r2dbc.spi.Result;
 import io.r2dbc.spi.Statement;
 import io.r2dbc.spi.Wrapped;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,11 +24,26 @@ final class R2dbcLink implements Link {
 
     private static final Pattern MARKER = Pattern.compile("\\?");
 
+    /** Ends an attempt to connect that a driver or a pool would never end. A connection that comes later is lost. */
+    private static final Duration LONGEST_ATTEMPT = Duration.ofMinutes(10);
+
+    /**
+     * MySQL lets a statement wait for the lock of a table for a day or a year, and keeps its session meanwhile. Its drivers of R2DBC cannot
+     * cancel the statement, so the server has to end the wait, before the node gives the call up.
+     */
+    private static final String LOCK_WAITS = "lock_wait_timeout = 2, innodb_lock_wait_timeout = 2";
+
+    private static final String PRESENT_LOCK_WAITS =
+            "SELECT CONCAT('lock_wait_timeout = ', @@session.lock_wait_timeout,"
+                    + " ', innodb_lock_wait_timeout = ', @@session.innodb_lock_wait_timeout)";
+
     private final Connection connection;
     private final StoreThreads threads;
     private final Dialect dialect;
     private final boolean manualCommit;
     private final boolean dirtyReads;
+
+    private volatile Mono<?> restoreLockWaits = Mono.empty();
 
     private R2dbcLink(Connection connection, Dialect dialect, StoreThreads threads) {
         this.connection = connection;
@@ -41,10 +57,12 @@ final class R2dbcLink implements Link {
         Objects.requireNonNull(factory, "connectionFactory");
         // Mono.from would cancel the factory at its first connection.
         return threads.subscribe(Flux.<Connection>defer(() -> Flux.from(factory.create()))
-                        .single())
+                        .single()
+                        .timeout(LONGEST_ATTEMPT, threads.serial()))
                 .flatMap(connection -> threads.call(
                                 () -> new R2dbcLink(connection, dialectOf(factory, connection), threads))
                         .flatMap(link -> link.configure(true, IsolationLevel.READ_COMMITTED)
+                                .then(link.limitLockWaits())
                                 .<Link>thenReturn(link))
                         .onErrorResume(error ->
                                 Mono.from(connection.close()).onErrorComplete().then(Mono.error(error))));
@@ -62,6 +80,19 @@ final class R2dbcLink implements Link {
     private Mono<Void> configure(boolean autoCommit, IsolationLevel isolation) {
         return run(() -> manualCommit ? connection.setAutoCommit(autoCommit) : Mono.empty())
                 .then(run(() -> dirtyReads ? connection.setTransactionIsolationLevel(isolation) : Mono.empty()));
+    }
+
+    /** A proxy may refuse these variables. The connection works all the same. */
+    private Mono<Void> limitLockWaits() {
+        if (dialect != Dialect.MYSQL) {
+            return Mono.empty();
+        }
+        return query(PRESENT_LOCK_WAITS, List.of(String.class))
+                .doOnNext(rows -> restoreLockWaits =
+                        update("SET SESSION " + rows.get(0).get(0, String.class).orElseThrow()))
+                .then(update("SET SESSION " + LOCK_WAITS))
+                .onErrorComplete()
+                .then();
     }
 
     @Override
@@ -112,8 +143,8 @@ final class R2dbcLink implements Link {
 
     @Override
     public Mono<Void> release() {
-        return threads.subscribe(
-                briefly(configure(false, IsolationLevel.READ_UNCOMMITTED)).then(run(connection::close)));
+        return threads.subscribe(briefly(restoreLockWaits.then(configure(false, IsolationLevel.READ_UNCOMMITTED)))
+                .then(run(connection::close)));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.reactorraft.sql;
 
 import org.jspecify.annotations.Nullable;
 
-/** The table or a right to it is missing. The message ends with the {@link #statement()} that mends this. */
+/** The table, its key or a right to it is missing. The message ends with the {@link #statement()} that mends this. */
 public final class SchemaException extends DatabaseException {
 
     private static final long serialVersionUID = 1L;

@@ -8,10 +8,10 @@ import reactor.core.publisher.Mono;
  * {@code io/reactorraft/sql/schema-postgresql.sql} and its siblings, and {@code io/reactorraft/sql/changelog.xml} for Liquibase.
  *
  * <p>The store takes one connection at its first call and keeps it, so an exhausted pool does not delay it. It replaces a connection that
- * breaks, hangs, or leads to a read-only server. Each statement commits by itself, outside the caller's transaction. On MySQL and MariaDB
+ * has failed a call, hangs, or is 30 minutes old. Each statement commits by itself, outside the caller's transaction. On MySQL and MariaDB
  * the user must not have the right to write to a read-only server, or a leader goes on writing to a former primary.
  *
- * <p>A call fails with a {@link SchemaException} if the table or a right is missing, with an {@link UnsupportedDatabaseException} on any
+ * <p>A call fails with a {@link SchemaException} if the table, its key or a right is missing, with an {@link UnsupportedDatabaseException} on any
  * other database, and otherwise with a {@link DatabaseException}.
  *
  * <p><b>Threads.</b> Any. Publishers signal on a thread of the store, which must not be blocked.

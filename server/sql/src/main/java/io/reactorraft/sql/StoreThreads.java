@@ -16,7 +16,7 @@ import reactor.core.scheduler.Schedulers;
 final class StoreThreads {
 
     /** Threads that call the driver. More than one is busy only while the driver hangs. */
-    static final int MAX_THREADS = KeptConnection.MAX_ATTEMPTS + 32;
+    static final int MAX_THREADS = 2 * KeptConnection.FREQUENT_ATTEMPTS;
 
     private static final int IDLE_SECONDS = 5;
 

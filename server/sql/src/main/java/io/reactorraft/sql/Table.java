@@ -35,7 +35,9 @@ abstract class Table implements SqlGroupStore {
                             List.of(String.class, Long.class, byte[].class),
                             dialect.encode(group),
                             dialect.encode(name))
-                    .map(rows -> requirePrimary(rows).get(0))
+                    .flatMap(rows -> requirePrimary(rows).size() > 1
+                            ? Mono.error(Diagnosis.severalRows(group, name))
+                            : Mono.just(rows.get(0)))
                     .flatMap(row -> Mono.justOrEmpty(row.get(1, Long.class))
                             .map(version -> new Versioned(
                                     version,
@@ -57,12 +59,13 @@ abstract class Table implements SqlGroupStore {
             byte[] content = new byte[next.value().remaining()];
             next.value().get(content);
             Mono<Long> changed = expectedVersion == ABSENT
-                    ? link.update(
-                                    dialect.insert(),
+                    ? requireKey(link)
+                            .then(link.update(
+                                    dialect.insert("(version, content, group_name, record_name) VALUES (?, ?, ?, ?)"),
                                     next.version(),
                                     content,
                                     dialect.encode(group),
-                                    dialect.encode(name))
+                                    dialect.encode(name)))
                             .onErrorReturn(is(link, Fault.DUPLICATE), 0L)
                     : link.update(
                             "UPDATE reactor_raft SET version = ?, content = ? WHERE " + KEY + " AND version = ?",
@@ -71,8 +74,19 @@ abstract class Table implements SqlGroupStore {
                             dialect.encode(group),
                             dialect.encode(name),
                             expectedVersion);
-            return changed.map(rows -> rows > 0);
+            return changed.flatMap(
+                    rows -> rows > 1 ? Mono.error(Diagnosis.severalRows(group, name)) : Mono.just(rows > 0));
         });
+    }
+
+    /** Without the key, two instances could both add the record, and each would begin a group. */
+    private static Mono<Void> requireKey(Link link) {
+        return Mono.justOrEmpty(link.dialect().keyQuery())
+                .flatMap(query -> link.query(query, List.of()))
+                .filter(List::isEmpty)
+                // The catalogue also shows no key if the table or the right to it is missing.
+                .flatMap(none -> link.query(NO_ROWS, List.of()))
+                .flatMap(isThere -> Mono.error(Diagnosis.noKey()));
     }
 
     @Override
@@ -125,7 +139,8 @@ abstract class Table implements SqlGroupStore {
     @Override
     public Mono<Void> check() {
         return call(link -> namesOf(link, "")
-                .then(link.update("INSERT INTO reactor_raft (group_name, record_name, version, content) " + NO_ROWS))
+                .then(requireKey(link))
+                .then(link.update(link.dialect().insert("(group_name, record_name, version, content) " + NO_ROWS)))
                 .then(link.update(
                         "UPDATE reactor_raft SET version = version, content = content WHERE group_name = '' AND 1 = 0"))
                 .then(link.update("DELETE FROM reactor_raft WHERE group_name = '' AND 1 = 0"))

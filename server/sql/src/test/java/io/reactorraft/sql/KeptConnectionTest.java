@@ -87,16 +87,70 @@ class KeptConnectionTest {
     }
 
     @Test
-    void attemptsSlowDownAndAreBounded() {
-        IntStream.range(0, 600).forEach(i -> giveUpAfterPatience());
-        assertThat(attempts).as("after half an hour").hasSizeLessThan(KeptConnection.MAX_ATTEMPTS);
-        IntStream.range(0, 600).forEach(i -> giveUpAfterPatience());
-        assertThat(attempts).hasSize(KeptConnection.MAX_ATTEMPTS);
-        expectFailure(call("one"), "attempts to connect");
-        attempts.get(0).error(new IOException("reset"));
-        var call = call("two");
-        answerAttempt(KeptConnection.MAX_ATTEMPTS);
+    void attemptsSlowDownInALongSilenceAndNeverEnd() {
+        IntStream.range(0, 1_200).forEach(i -> giveUpAfterPatience());
+        int afterAnHour = attempts.size();
+        assertThat(afterAnHour).isBetween(KeptConnection.FREQUENT_ATTEMPTS, 220);
+
+        var call = call("one");
+        time.advanceTimeBy(KeptConnection.TIMEOUT.minusMillis(1));
+        answerAttempt(afterAnHour);
+
         assertThat(call).isCompleted();
+    }
+
+    @Test
+    void theStoreIsBackWithinSecondsAfterEachOfManySilences() {
+        for (int silence = 0; silence < 20; silence++) {
+            IntStream.range(0, 100).forEach(i -> giveUpAfterPatience());
+            int lost = attempts.size();
+
+            var call = call("renew");
+            time.advanceTimeBy(KeptConnection.CONNECT_INTERVAL.multipliedBy(2));
+            answerAttempt(lost).answer = Mono.never();
+
+            assertThat(call).isCompleted();
+        }
+    }
+
+    @Test
+    void aMissingTableCostsTheConnectionSinceItsUserMayBeGone() {
+        FakeLink link = connected(Mono.error(new SchemaException("No table.", "CREATE", null)));
+        expectFailure(call("renew"), "No table");
+
+        var next = call("renew");
+        answerAttempt(1);
+
+        assertThat(next).isCompleted();
+        assertThat(link.events).containsExactly("renew", "abort");
+    }
+
+    private void renewFor(Duration duration) {
+        for (long second = 0; second < duration.toSeconds(); second++) {
+            time.advanceTimeBy(Duration.ofSeconds(1));
+            assertThat(call("renew")).isCompleted();
+        }
+    }
+
+    @Test
+    void anOldConnectionServesUntilItsSuccessorIsThere() {
+        FakeLink old = connected(Mono.empty());
+        renewFor(KeptConnection.MAX_AGE.plusMinutes(1));
+        attempts.get(1).error(new IOException("the pool is exhausted"));
+        renewFor(KeptConnection.MAX_AGE);
+        assertThat(attempts).hasSize(3);
+        Sinks.Empty<Void> slow = Sinks.empty();
+        old.answer = slow.asMono();
+        var running = call("running");
+
+        FakeLink successor = answerAttempt(2);
+        assertThat(old.events).endsWith("running");
+        slow.tryEmitEmpty();
+
+        assertThat(running).isCompleted();
+        assertThat(call("next")).isCompleted();
+        assertThat(old.events).endsWith("running", "release");
+        assertThat(successor.events).containsExactly("next");
     }
 
     @Test

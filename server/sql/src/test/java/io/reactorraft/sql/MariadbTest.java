@@ -1,8 +1,11 @@
 package io.reactorraft.sql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.reactorraft.harness.DatabaseServer;
 import io.reactorraft.harness.FullCampaign;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +36,24 @@ class MariadbTest {
             super(
                     api,
                     Database.of(Dialect.MYSQL, Objects.requireNonNull(server)).replacing("mariadb", driver));
+        }
+
+        /** A backup holds such a lock for minutes. */
+        @Test
+        void aStatementThatWaitsForALockedTableLeavesTheServer() throws SQLException {
+            SqlGroupStore store = unpooled(database);
+            expect(write(store, 1), true);
+            try (var backup = database.connect();
+                    var statement = backup.createStatement()) {
+                statement.execute("LOCK TABLES reactor_raft READ");
+
+                write(store, 2)
+                        .takeUntilOther(untilWaiting(1))
+                        .onErrorComplete()
+                        .block(SOON);
+
+                assertThat(untilWaiting(0).block(SOON)).isZero();
+            }
         }
 
         @Test

@@ -87,14 +87,11 @@ abstract class ServerContract extends SqlStoreContract {
             assertThat(write(store, 2).takeUntilOther(untilWaiting(1)).block(SOON))
                     .isNull();
             expect(store.read("g", "n"), value(1, "text"));
-            // MySQL ends such a wait by itself, and its drivers of R2DBC cannot end it sooner.
-            if (database.dialect() == Dialect.POSTGRESQL || api == Api.JDBC) {
-                untilWaiting(0).block(SOON);
-            }
+            untilWaiting(0).block(SOON);
         }
     }
 
-    private Mono<Long> untilWaiting(long statements) {
+    Mono<Long> untilWaiting(long statements) {
         String waiting = database.dialect() == Dialect.POSTGRESQL
                 ? "pg_stat_activity WHERE wait_event_type = 'Lock'"
                 : "information_schema.processlist WHERE info LIKE 'UPDATE reactor_raft%'";

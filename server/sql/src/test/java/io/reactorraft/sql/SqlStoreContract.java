@@ -1,6 +1,7 @@
 package io.reactorraft.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.r2dbc.spi.IsolationLevel;
@@ -108,6 +109,46 @@ abstract class SqlStoreContract extends GroupStoreContract {
         }
         database.run(statement);
         expect(store.check().then(write(store, 1)), true);
+    }
+
+    @Test
+    void aMissingTableIsNamedWithTheSchemaInWhichItWasLookedFor() throws SQLException {
+        database.run("DROP TABLE reactor_raft");
+        try (var connection = database.connect()) {
+            String schema = database.dialect() == Dialect.MYSQL ? connection.getCatalog() : connection.getSchema();
+            assertThatThrownBy(() -> unpooled(database).check().block(SOON))
+                    .hasMessageContaining("not found in the schema " + schema + ".");
+        }
+    }
+
+    /** As a restore leaves the table until its last step. */
+    private SqlGroupStore storeWithoutTheKey() {
+        database.run(
+                "DROP TABLE reactor_raft", database.dialect().createTable().replaceFirst(", PRIMARY KEY [^)]*\\)", ""));
+        return unpooled(database);
+    }
+
+    @Test
+    void noRecordIsAddedWithoutTheKey() throws SQLException {
+        SqlGroupStore store = storeWithoutTheKey();
+        database.run("CREATE UNIQUE INDEX not_the_key ON reactor_raft (group_name, record_name, version)");
+
+        String statement = mendingOf(write(store, 1));
+        assertThat(mendingOf(store.check())).isEqualTo(statement);
+        assertThat(database.count("reactor_raft")).isZero();
+
+        database.run(statement);
+        expect(store.check().then(write(store, 1)), true);
+    }
+
+    @Test
+    void twoRowsOfOneRecordAreAnError() {
+        SqlGroupStore store = storeWithoutTheKey();
+        database.run("INSERT INTO reactor_raft VALUES ('g', 'n', 1, ''), ('g', 'n', 1, '')");
+
+        for (Mono<?> call : List.of(store.read("g", "n"), write(store, 2))) {
+            assertThatThrownBy(() -> call.block(SOON)).hasMessageContaining("several rows for the record n of g");
+        }
     }
 
     @ParameterizedTest

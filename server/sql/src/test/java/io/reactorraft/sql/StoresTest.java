@@ -186,7 +186,7 @@ class StoresTest {
         CountDownLatch end = new CountDownLatch(1);
         Mono<Boolean> hangs = new StoreThreads().call(() -> end.await(1, TimeUnit.MINUTES));
         var all = Flux.range(0, StoreThreads.MAX_THREADS)
-                .flatMap(i -> hangs)
+                .flatMap(i -> hangs, StoreThreads.MAX_THREADS)
                 .then()
                 .toFuture();
         assertThatThrownBy(() -> hangs.block(SOON)).hasMessageContaining("still wait in the driver");
