@@ -129,6 +129,12 @@
       <version>3.0.2</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Lets a guarded handler answer 503. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Tells the starter that a context is that of a test. -->
     <dependency>
       <groupId>org.springframework</groupId>

@@ -30,7 +30,7 @@ record PackageOrder(String top, List<String> packages, String wiring) {
                     "internal.runs internal.schedules API internal.form internal.host internal.leader internal.jobs"
                             + " internal.placement internal.lifecycle internal.database internal.discovery internal.node"
                             + " internal.client internal.locks internal.integration internal.shedlock internal.monitoring"
-                            + " internal.diagnostics",
+                            + " internal.web internal.diagnostics",
                     ".*AutoConfiguration|.*Beans|FrozenChoices.*|ActuatorProcedures|RaftLockProvider"),
             of(
                     "server",

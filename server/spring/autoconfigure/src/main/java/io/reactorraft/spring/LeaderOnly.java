@@ -12,7 +12,8 @@ import java.lang.annotation.Target;
  * <p>With a name, as in {@code @LeaderOnly("invoices")}, the instance is meant that has the leadership of this name. So the jobs of an
  * application are spread over its instances. The name may have placeholders and expressions, as in {@code @LeaderOnly("sync-${region}")}.
  *
- * <p>Elsewhere a call does nothing: it returns null, an empty {@code Optional}, or a publisher that completes empty.
+ * <p>Elsewhere a call does nothing: it returns null, an empty {@code Optional}, or a publisher that completes empty. A request
+ * to a handler of a WebFlux or MVC controller is answered with 503 instead.
  *
  * <p>With {@code @Scheduled}, the method is a job that the group remembers: each firing begins at most once, and a firing that was due
  * while nobody led is made up. {@code CurrentFiring} tells the scheduled time and a fencing token. A group with fixed members remembers jobs

@@ -5,6 +5,8 @@ import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.host.ContextClosing;
 import io.reactorraft.spring.boot.internal.host.Library;
+import io.reactorraft.spring.boot.internal.host.OrderedEvents;
+import io.reactorraft.spring.boot.internal.host.ReplacedDefaults;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProperties;
 import io.reactorraft.spring.boot.internal.lifecycle.DestructionOrder;
@@ -22,15 +24,17 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** The beans that an application has with a node and as a client of servers: leader-only work, events, and the order of a shutdown. */
 @EnableConfigurationProperties({RaftProperties.class, RaftTuning.class, LeaderOnlyProperties.class})
+@Import(WebBeans.class)
 class ApplicationBeans {
 
     /** The optional libraries are checked where they are used. */
@@ -39,6 +43,11 @@ class ApplicationBeans {
         return beans -> List.of(
                         Library.REACTOR, Library.REACTOR_NETTY, Library.NETTY, Library.RSOCKET, Library.PROTOBUF)
                 .forEach(Library::require);
+    }
+
+    @Bean
+    static ReplacedDefaults raftReplacedDefaults() {
+        return new ReplacedDefaults();
     }
 
     @Bean
@@ -70,8 +79,8 @@ class ApplicationBeans {
 
     @Bean
     LeadershipEvents raftLeadershipEvents(
-            RaftLeadership leadership, LeadershipStreams streams, ApplicationEventPublisher events) {
-        return new LeadershipEvents(leadership, streams, events);
+            RaftLeadership leadership, LeadershipStreams streams, ApplicationContext context) {
+        return new LeadershipEvents(leadership, streams, new OrderedEvents(context));
     }
 
     @Bean

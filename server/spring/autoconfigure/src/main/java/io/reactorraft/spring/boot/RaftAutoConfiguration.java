@@ -18,6 +18,8 @@ import io.reactorraft.spring.boot.internal.form.Instance;
 import io.reactorraft.spring.boot.internal.form.KeepAlive;
 import io.reactorraft.spring.boot.internal.form.OnForm;
 import io.reactorraft.spring.boot.internal.form.OnRaftEnabled;
+import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
+import io.reactorraft.spring.boot.internal.host.OrderedEvents;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.spring.boot.internal.lifecycle.Leaving;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
@@ -38,7 +40,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -72,7 +73,10 @@ public class RaftAutoConfiguration {
         NodeAssembly assembly = new NodeAssembly(properties, environment);
         RaftNodeBuilder<?, ?> builder = switch (Form.of(environment, beans)) {
             case FIXED -> assembly.withFixedMembers(stateMachine.getIfAvailable());
-            case DISCOVERY -> assembly.withDiscovery(discovered(beans, environment, stateMachine));
+            case DISCOVERY ->
+                assembly.withDiscovery(
+                        discovered(beans, environment, stateMachine),
+                        TestWithoutGroup.hasOwnRecords(beans, environment));
             case STANDALONE -> assembly.standalone(stateMachine.getIfAvailable());
             case SERVERS -> throw new AssertionError("a client has no node");
         };
@@ -129,8 +133,8 @@ public class RaftAutoConfiguration {
     }
 
     @Bean
-    GroupEvents raftGroupEvents(RaftNode<?, ?> node, ApplicationEventPublisher events) {
-        return new GroupEvents(node, events);
+    GroupEvents raftGroupEvents(RaftNode<?, ?> node, ApplicationContext context) {
+        return new GroupEvents(node, new OrderedEvents(context));
     }
 
     @Bean

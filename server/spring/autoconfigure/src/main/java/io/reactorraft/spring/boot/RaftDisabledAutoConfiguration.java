@@ -6,19 +6,17 @@ import io.reactorraft.Role;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.form.OnRaftEnabled;
+import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.integration.GroupLockRegistry;
-import io.reactorraft.spring.boot.internal.shedlock.OnlyWrappingLockProviders;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -33,8 +31,8 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * With {@code reactor-raft.enabled=false}, gives beans a leadership and a coordination that hold within this process. Both are lazy, so an
- * application that injects neither starts no thread. ShedLock and Spring Integration get such locks, too. This configuration
- * comes last, so that those never take the place of shared locks from another library.
+ * application that injects neither starts no thread. ShedLock and Spring Integration get such locks, too, unless the application has
+ * shared locks from another library.
  */
 @AutoConfiguration(
         after = {
@@ -89,9 +87,8 @@ public class RaftDisabledAutoConfiguration {
     @Conditional(OnRaftDisabled.class)
     static class ShedLockConfiguration {
         @Bean
-        @Conditional(OnlyWrappingLockProviders.class)
-        ExtensibleLockProvider raftLockProviderOfThisProcess(ConfigurableApplicationContext context) {
-            return new RaftLockProvider(context);
+        static FallbackBean raftLockProviderFallbackOfThisProcess() {
+            return RaftLockProvider.asFallback("raftLockProviderOfThisProcess", "");
         }
     }
 
@@ -100,9 +97,8 @@ public class RaftDisabledAutoConfiguration {
     @Conditional(OnRaftDisabled.class)
     static class IntegrationConfiguration {
         @Bean
-        @ConditionalOnMissingBean(LockRegistry.class)
-        LockRegistry raftLockRegistryOfThisProcess(ObjectProvider<Coordination> coordination) {
-            return new GroupLockRegistry(coordination::getObject);
+        static FallbackBean raftLockRegistryFallbackOfThisProcess() {
+            return GroupLockRegistry.asFallback("raftLockRegistryOfThisProcess", "");
         }
     }
 

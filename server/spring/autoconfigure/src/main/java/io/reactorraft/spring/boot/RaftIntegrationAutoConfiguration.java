@@ -3,7 +3,9 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.client.ApplicationLeadership;
+import io.reactorraft.spring.boot.internal.integration.GroupAudience;
 import io.reactorraft.spring.boot.internal.integration.IntegrationEvents;
+import io.reactorraft.spring.boot.internal.integration.IntegrationProperties;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipEvents;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.spring.boot.internal.node.Handover;
@@ -11,8 +13,10 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import reactor.core.publisher.Mono;
 
@@ -20,7 +24,13 @@ import reactor.core.publisher.Mono;
 @AutoConfiguration(after = {RaftAutoConfiguration.class, RaftClientAutoConfiguration.class})
 @ConditionalOnClass(OnGrantedEvent.class)
 @ConditionalOnBean({RaftLeadership.class, LeadershipStreams.class})
+@EnableConfigurationProperties(IntegrationProperties.class)
 public class RaftIntegrationAutoConfiguration {
+    @Bean
+    @Lazy(false)
+    GroupAudience raftGroupAudience(ApplicationContext context, IntegrationProperties properties) {
+        return new GroupAudience(context, properties);
+    }
 
     /** On a thread of their own, so that endpoints do not go on while a listener of the application is busy. */
     @Bean
@@ -29,7 +39,7 @@ public class RaftIntegrationAutoConfiguration {
             RaftProperties properties,
             RaftLeadership leadership,
             LeadershipStreams streams,
-            ApplicationEventPublisher events) {
+            GroupAudience events) {
         RaftNode<?, ?> node = nodes.getIfAvailable();
         String role = node == null ? properties.groupId() : node.groupId();
         Mono<?> handover = node == null ? Mono.fromRunnable(() -> standBack(leadership)) : Handover.toBestVoter(node);

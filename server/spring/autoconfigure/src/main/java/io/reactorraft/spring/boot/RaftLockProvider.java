@@ -3,15 +3,19 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.host.ContextClosing;
+import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.EarlyStart;
 import io.reactorraft.spring.boot.internal.node.NodeAssembly;
 import io.reactorraft.spring.boot.internal.shedlock.MapLockProvider;
+import io.reactorraft.spring.boot.internal.shedlock.OnlyWrappingLockProviders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,9 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
 
     private final MapLockProvider locks;
 
+    /** The first take warns, since the provider also exists in an application that has no {@code @SchedulerLock} any more. */
+    private final AtomicBoolean owesWarning;
+
     /** @param context has the {@link Coordination}, which is asked for when the first lock is wanted */
     public RaftLockProvider(ConfigurableApplicationContext context) {
         Shutdown shutdown = context.getBeanProvider(Shutdown.class).getIfAvailable();
@@ -62,15 +69,17 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
                     .orElse(SHUTDOWN_PHASE);
             shutdown.beforeNodeStops(() -> locks.drain(limit));
         }
-        if (Form.hasDatabase(context.getEnvironment())
-                && Form.of(context.getEnvironment(), context.getBeanFactory()) == Form.DISCOVERY) {
-            LOG.warn(
-                    "ShedLock keeps its locks in the group's map, and a crash may take the map's last writes. A job may then run twice."
-                            + " Keep ShedLock's own table and LockProvider, or replace @SchedulerLock with @LeaderOnly");
-        }
+        this.owesWarning = new AtomicBoolean(Form.hasDatabase(context.getEnvironment())
+                && Form.of(context.getEnvironment(), context.getBeanFactory()) == Form.DISCOVERY);
         if (locks.hasSavedUnlocks()) { // other instances wait for these unlocks, also if no job is due here
             context.addApplicationListener(new Resumption());
         }
+    }
+
+    /** Defines a provider of this name if the application has none, or one that wraps it. */
+    static FallbackBean asFallback(String name, String keep) {
+        return new FallbackBean(
+                name, RaftLockProvider.class, LockProvider.class, OnlyWrappingLockProviders::areAllIn, keep);
     }
 
     private static @Nullable Path dataDir(ConfigurableApplicationContext context) {
@@ -83,6 +92,12 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
+        if (owesWarning.getAndSet(false)) {
+            LOG.warn(
+                    "ShedLock keeps its locks in the group's map, and a crash may take the map's last writes. A job may then run twice."
+                            + " Keep ShedLock's own table and LockProvider, or replace @SchedulerLock with @LeaderOnly. In that case remove"
+                            + " the calls of LockAssert and LockExtender, which fail without a lock of ShedLock");
+        }
         return locks.lock(wanted);
     }
 

@@ -2,6 +2,8 @@ package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.internal.form.Instance;
+import io.reactorraft.spring.boot.internal.host.FallbackBean;
+import io.reactorraft.spring.boot.internal.host.OrderedEvents;
 import io.reactorraft.spring.boot.internal.integration.GroupLockRegistry;
 import io.reactorraft.spring.boot.internal.integration.IntegrationProperties;
 import io.reactorraft.spring.boot.internal.integration.RoleLeadership;
@@ -11,8 +13,9 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -24,9 +27,15 @@ import org.springframework.integration.support.locks.LockRegistry;
 public class RaftLockRegistryAutoConfiguration {
 
     @Bean
+    static FallbackBean raftLockRegistryFallback() {
+        return GroupLockRegistry.asFallback("raftLockRegistry", IntegrationProperties.KEEP_LOCK_REGISTRY);
+    }
+
+    @Bean
+    @ConditionalOnProperty(IntegrationProperties.KEEP_LOCK_REGISTRY)
     @ConditionalOnMissingBean(LockRegistry.class)
     LockRegistry raftLockRegistry(ObjectProvider<Coordination> coordination) {
-        return new GroupLockRegistry(coordination::getObject);
+        return new GroupLockRegistry(coordination);
     }
 
     @Bean
@@ -34,7 +43,8 @@ public class RaftLockRegistryAutoConfiguration {
             IntegrationProperties properties,
             ObjectProvider<Coordination> coordination,
             ObjectProvider<Instance> instance,
-            ApplicationEventPublisher events) {
+            ApplicationContext context) {
+        OrderedEvents events = new OrderedEvents(context);
         return new RoleLeaderships(
                 properties.roles(),
                 role -> new RoleLeadership(role, () -> instance.getObject().id(), coordination.getObject(), events));

@@ -1,16 +1,19 @@
 package io.reactorraft.spring.boot;
 
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.host.Library;
 import io.reactorraft.spring.boot.internal.shedlock.OnlyWrappingLockProviders;
+import io.reactorraft.spring.boot.internal.shedlock.ShedLockProperties;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -20,12 +23,19 @@ import org.springframework.context.annotation.Configuration;
 @AutoConfiguration(after = RaftCoordinationAutoConfiguration.class)
 @ConditionalOnClass({Coordination.class, LockProvider.class})
 @ConditionalOnBean(Coordination.class)
+@EnableConfigurationProperties(ShedLockProperties.class)
 public class RaftShedLockAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ExtensibleLockProvider.class)
     static class Provider {
         @Bean
+        static FallbackBean raftLockProviderFallback() {
+            return RaftLockProvider.asFallback("raftLockProvider", ShedLockProperties.KEEP_LOCK_PROVIDER);
+        }
+
+        @Bean
+        @ConditionalOnProperty(ShedLockProperties.KEEP_LOCK_PROVIDER)
         @Conditional(OnlyWrappingLockProviders.class)
         ExtensibleLockProvider raftLockProvider(ConfigurableApplicationContext context) {
             return new RaftLockProvider(context);
@@ -34,9 +44,12 @@ public class RaftShedLockAutoConfiguration {
 
     /** An application with an early ShedLock 4 starts as long as it has a provider of its own. */
     @Bean
-    @ConditionalOnMissingBean(LockProvider.class)
     @ConditionalOnMissingClass("net.javacrumbs.shedlock.core.ExtensibleLockProvider")
     static BeanFactoryPostProcessor raftShedLockIsTooOld() {
-        return beans -> Library.SHEDLOCK.require();
+        return beans -> {
+            if (FallbackBean.namesOf(LockProvider.class, beans).isEmpty()) {
+                Library.SHEDLOCK.require();
+            }
+        };
     }
 }

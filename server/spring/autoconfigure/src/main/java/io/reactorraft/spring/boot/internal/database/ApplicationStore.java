@@ -2,10 +2,10 @@ package io.reactorraft.spring.boot.internal.database;
 
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
-import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
+import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,16 +47,16 @@ public final class ApplicationStore implements SmartInitializingSingleton, Dispo
         GroupStore store = bean instanceof GroupStore own ? own : inDatabase(name, bean);
         boolean isTest = TestWithoutGroup.isTest(beans);
         if (DatabaseChoice.isPresent(SQL)) {
-            table = TableSetup.of(store, properties.initializeSchema(), isTest);
+            table = TableSetup.of(store, properties.initializeSchema(), isTest, Migrations.schemaAdvice(environment));
         }
         LOG.info("The group meets in the bean '{}'", name);
-        if (!isTest || Exclusions.isSet(environment, Form.STANDALONE_PROPERTY)) {
+        if (!TestWithoutGroup.hasOwnRecords(beans, environment)) {
             return store;
         }
         LOG.info(
-                "This test has a group of its own. Set {}=false for tests that share a group",
+                "This test has a group of its own, at a free port of the loopback address. Set {}=false for tests that share a group",
                 Form.STANDALONE_PROPERTY);
-        TestRecords records = new TestRecords(store);
+        TestRecords records = new TestRecords(store, beans.getBean(Shutdown.class)::hasBegun);
         testRecords = records;
         return records;
     }

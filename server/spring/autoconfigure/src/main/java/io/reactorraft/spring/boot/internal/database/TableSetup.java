@@ -26,21 +26,24 @@ final class TableSetup {
     private final SqlGroupStore store;
     private final DatabaseProperties.Initialization mode;
     private final boolean isTest;
+    private final String schemaAdvice;
     private final Sinks.Empty<Void> ended = Sinks.empty();
     private final Mono<Void> first;
 
-    TableSetup(SqlGroupStore store, DatabaseProperties.Initialization mode, boolean isTest) {
+    TableSetup(SqlGroupStore store, DatabaseProperties.Initialization mode, boolean isTest, String schemaAdvice) {
         this.store = store;
         this.mode = mode;
         this.isTest = isTest;
+        this.schemaAdvice = schemaAdvice;
         this.first = Mono.defer(this::attempt)
                 .onErrorResume(TableSetup::mayPass, failed -> Mono.fromRunnable(() -> goOnAfter(failed)))
                 .cache();
     }
 
     /** Null for a store without a table. */
-    static @Nullable TableSetup of(GroupStore store, DatabaseProperties.Initialization mode, boolean isTest) {
-        return store instanceof SqlGroupStore sql ? new TableSetup(sql, mode, isTest) : null;
+    static @Nullable TableSetup of(
+            GroupStore store, DatabaseProperties.Initialization mode, boolean isTest, String schemaAdvice) {
+        return store instanceof SqlGroupStore sql ? new TableSetup(sql, mode, isTest, schemaAdvice) : null;
     }
 
     /** The first attempt, which all subscribers share. Fails only if the database has answered, and is not fit. */
@@ -80,15 +83,17 @@ final class TableSetup {
         return !(failed instanceof InvalidRaftPropertyException);
     }
 
-    private static InvalidRaftPropertyException refusal(SchemaException missing, boolean creates) {
-        String otherWay = creates
+    private InvalidRaftPropertyException refusal(SchemaException missing, boolean creates) {
+        boolean lacksTable = missing.statement().startsWith("CREATE");
+        String otherWay = creates || !lacksTable
                 ? ""
                 : "\n\nWith " + DatabaseProperties.INITIALIZE
                         + "=always, the application creates a missing table itself.";
         return new InvalidRaftPropertyException(
                 Form.DATABASE_PROPERTY,
                 String.valueOf(missing.getMessage()),
-                "Run this in the database, or add it to your migrations:\n\n" + missing.statement() + otherWay,
+                (lacksTable ? schemaAdvice : "") + "Run this in the database, or add it to your migrations:\n\n"
+                        + missing.statement() + otherWay,
                 missing);
     }
 

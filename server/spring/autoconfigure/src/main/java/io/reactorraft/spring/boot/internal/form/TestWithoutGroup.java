@@ -41,6 +41,13 @@ public final class TestWithoutGroup {
         return beans.containsSingleton(NAME);
     }
 
+    /** Whether these are the beans of a test that has a group of its own in the database. */
+    public static boolean hasOwnRecords(SingletonBeanRegistry beans, Environment environment) {
+        return isTest(beans)
+                && Form.hasDatabase(environment)
+                && !Exclusions.isSet(environment, Form.STANDALONE_PROPERTY);
+    }
+
     /** Whether these are the beans of such a test. The first call may look a name up. */
     static boolean isIn(ListableBeanFactory beans, Environment environment) {
         return beans instanceof SingletonBeanRegistry singletons

@@ -1,10 +1,11 @@
 package io.reactorraft.spring.boot.internal.integration;
 
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Supplier;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
@@ -17,17 +18,29 @@ public final class GroupLockRegistry implements LockRegistry {
 
     private static final int LONGEST_KEY = 256;
 
-    private final Supplier<Coordination> coordination;
+    private final ObjectProvider<Coordination> coordination;
 
     /** The coordination is asked for whenever a lock is wanted. */
-    public GroupLockRegistry(Supplier<Coordination> coordination) {
+    public GroupLockRegistry(ObjectProvider<Coordination> coordination) {
         this.coordination = coordination;
+    }
+
+    /** Defines a registry of this name if the application has none. */
+    public static FallbackBean asFallback(String name, String keep) {
+        return new FallbackBean(
+                name,
+                GroupLockRegistry.class,
+                LockRegistry.class,
+                beans -> FallbackBean.namesOf(LockRegistry.class, beans).isEmpty(),
+                keep);
     }
 
     @Override
     public Lock obtain(Object key) {
-        return DistributedLocks.of(
-                coordination.get().lock(PREFIX + shortened(key.toString())).blocking());
+        return DistributedLocks.of(coordination
+                .getObject()
+                .lock(PREFIX + shortened(key.toString()))
+                .blocking());
     }
 
     /** Two long keys may share a lock. Then they wait for each other, and nothing else happens. */

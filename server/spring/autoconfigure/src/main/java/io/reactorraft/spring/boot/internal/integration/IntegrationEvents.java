@@ -11,16 +11,17 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 import reactor.core.publisher.Mono;
 
-/** Publishes the events of leadership as those of Spring Integration. The role is the id of the group. */
+/** Publishes the events of leadership as those of Spring Integration. The role is the id of the group. For one thread. */
 public final class IntegrationEvents implements ApplicationEventPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(IntegrationEvents.class);
 
-    private final ApplicationEventPublisher events;
+    private final GroupAudience events;
     private final Context context;
     private final String role;
 
-    public IntegrationEvents(
-            String role, Mono<?> handover, RaftLeadership leadership, ApplicationEventPublisher events) {
+    private boolean hasBegun;
+
+    public IntegrationEvents(String role, Mono<?> handover, RaftLeadership leadership, GroupAudience events) {
         this.events = events;
         this.role = role;
         this.context = new Context() {
@@ -44,6 +45,10 @@ public final class IntegrationEvents implements ApplicationEventPublisher {
 
     @Override
     public void publishEvent(Object event) {
+        if (!hasBegun) { // every instance has a first event, and all listeners are there by then
+            hasBegun = true;
+            events.warnOfDoubts(context);
+        }
         if (event instanceof LeadershipGranted) {
             events.publishEvent(new OnGrantedEvent(this, context, role));
         } else if (event instanceof LeadershipRevoked) {

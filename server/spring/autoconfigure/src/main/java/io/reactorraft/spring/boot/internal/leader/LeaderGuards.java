@@ -281,7 +281,7 @@ public final class LeaderGuards {
     }
 
     /** A guard has let a call run, or has skipped it. */
-    void called(Method method, boolean runs) {
+    public void called(Method method, boolean runs) {
         listener.called(method, runs);
         CallListener watcher = WATCHER.get();
         if (watcher != null) {

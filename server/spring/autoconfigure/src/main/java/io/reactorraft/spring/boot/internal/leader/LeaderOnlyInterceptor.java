@@ -40,7 +40,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             // The method is called at each subscription, since its publisher may be subscribed to again and again.
             Callable<Publisher<?>> work =
                     () -> adapter.toPublisher(proceed(((ProxyMethodInvocation) call).invocableClone()));
-            return whileLeading(name, method, adapter, work);
+            return whileLeading(name, method, false, adapter, work);
         }
         if (ClaimedRun.isCurrent(method)) {
             return call.proceed();
@@ -64,7 +64,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         // The method may say Object, for instance, and return a publisher.
         ReactiveAdapter hidden = value instanceof Publisher<?> ? LeaderOnlyMethods.adapter(value.getClass()) : null;
         Object publisher = value;
-        return hidden == null ? value : whileLeading(name, null, hidden, () -> hidden.toPublisher(publisher));
+        return hidden == null ? value : whileLeading(name, method, true, hidden, () -> hidden.toPublisher(publisher));
     }
 
     /** Answers what ends the call. Null: the call must not begin. */
@@ -106,42 +106,42 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     /**
      * The guard is asked for at each subscription: Spring calls scheduled methods with publishers when it makes their beans.
      *
-     * @param method null: the method has been called, and counted
+     * @param wasCalled whether the method has been called, and counted
      */
     private Object whileLeading(
-            String name, @Nullable Method method, ReactiveAdapter adapter, Callable<Publisher<?>> work) {
+            String name, Method method, boolean wasCalled, ReactiveAdapter adapter, Callable<Publisher<?>> work) {
         Flux<Object> guarded = Flux.deferContextual(context -> {
-            ClaimedRun run = method == null ? null : ClaimedRun.in(context, method);
+            ClaimedRun run = wasCalled ? null : ClaimedRun.in(context, method);
             if (run != null) {
                 return publisher(() -> run.call(work::call));
             }
             Guard guard = guards.of(name);
             UnaryOperator<Flux<Object>> untilLoss = guard.leadership().untilLoss();
             boolean runs = untilLoss != null && guard.calls().begin(context);
-            if (method != null) {
+            if (!wasCalled) {
                 guards.called(method, runs);
             }
-            return untilLoss == null || !runs
-                    ? Flux.empty()
-                    : begun(
-                            guard.calls(),
-                            untilLoss,
-                            work,
-                            adapter.isMultiValue() && !guard.calls().isInside(context));
+            if (untilLoss == null || !runs) {
+                return Flux.empty();
+            }
+            LeaderCalls calls = guard.calls();
+            Flux<Object> called = Flux.from(publisher(() -> calls.run(work::call)));
+            return begun(
+                    calls,
+                    untilLoss,
+                    ObservedCall.reporting(called, method, adapter.isMultiValue(), context),
+                    adapter.isMultiValue() && !calls.isInside(context));
         });
         return adapter.fromPublisher(adapter.isMultiValue() ? guarded : guarded.singleOrEmpty());
     }
 
     private static Flux<Object> begun(
-            LeaderCalls calls,
-            UnaryOperator<Flux<Object>> untilLoss,
-            Callable<Publisher<?>> work,
-            boolean mayBeEndless) {
+            LeaderCalls calls, UnaryOperator<Flux<Object>> untilLoss, Flux<Object> work, boolean mayBeEndless) {
         Mono<Void> shutdown = mayBeEndless ? calls.refusing() : calls.overdue();
         int streams = mayBeEndless ? 1 : 0;
         calls.countStreams(streams);
         return untilLoss
-                .apply(Flux.from(publisher(() -> calls.run(work::call))))
+                .apply(work)
                 .takeUntilOther(OwnThreads.after(shutdown))
                 .doFinally(signal -> {
                     calls.countStreams(-streams);

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +45,15 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyMethods.class);
     private static final String COROUTINES_BRIDGE = "kotlinx.coroutines.reactor.MonoKt";
     private static final String FLOW = "kotlinx.coroutines.flow.Flow";
+
+    /** The listeners of Kafka, RabbitMQ and JMS have the first of these, too. */
+    private static final List<String> HANDLER_ANNOTATIONS = List.of(
+            "org.springframework.messaging.handler.annotation.MessageMapping",
+            "org.springframework.graphql.data.method.annotation.SchemaMapping",
+            "org.springframework.boot.actuate.endpoint.annotation.WriteOperation",
+            "org.springframework.boot.actuate.endpoint.annotation.DeleteOperation");
+
+    private static final Pattern ROUTE_REQUEST = Pattern.compile("org\\.springframework\\.web\\..*\\.ServerRequest");
 
     private final Map<Class<?>, Boolean> known = new ConcurrentHashMap<>();
     private final Map<MethodClassKey, String> names = new ConcurrentHashMap<>();
@@ -159,6 +170,21 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                             + ", which the container calls when it makes or ends the bean: listen to LeadershipGranted instead");
         }
         checkResult(method);
+        if (isAnsweredFor(method)) {
+            LOG.warn(
+                    "On an instance that does not lead, the @LeaderOnly method {} does nothing, and its caller takes that for success: a"
+                            + " request gets an empty answer, and a message is acknowledged. Use RaftNode.leaderOnly, which fails there, or"
+                            + " start the listener on LeadershipGranted",
+                    method);
+        }
+    }
+
+    /** Whether a framework other than the dispatcher of a controller turns the method's return into an answer or an acknowledgement. */
+    private static boolean isAnsweredFor(Method method) {
+        MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
+        return HANDLER_ANNOTATIONS.stream().anyMatch(annotations::isPresent)
+                || Stream.of(method.getParameterTypes())
+                        .anyMatch(type -> ROUTE_REQUEST.matcher(type.getName()).matches());
     }
 
     private static void checkResult(Method method) {

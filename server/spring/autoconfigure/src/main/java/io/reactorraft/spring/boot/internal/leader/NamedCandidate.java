@@ -5,6 +5,7 @@ import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.backend.Candidate;
 import io.reactorraft.spring.boot.internal.runs.OwnThreads;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -141,6 +142,11 @@ public final class NamedCandidate implements NamedLeaderships.Candidate {
                 .next()
                 .then();
         return Mono.firstWithSignal(hasLed.asMono(), anotherLeads);
+    }
+
+    @Override
+    public Flux<Optional<String>> leader() {
+        return election.leader();
     }
 
     @Override

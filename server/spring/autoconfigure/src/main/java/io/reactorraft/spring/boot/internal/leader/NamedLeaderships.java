@@ -1,6 +1,8 @@
 package io.reactorraft.spring.boot.internal.leader;
 
+import java.util.Optional;
 import java.util.function.Function;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -34,6 +36,11 @@ public interface NamedLeaderships {
 
         /** Gives the leadership up, or the wish for it. Another instance can have it at once. */
         void withdraw();
+
+        /** The id of the instance that leads: now, then at each change. */
+        default Flux<Optional<String>> leader() {
+            return Flux.just(Optional.empty());
+        }
 
         /** Completes once this instance leads, or another one does. */
         Mono<Void> decided();

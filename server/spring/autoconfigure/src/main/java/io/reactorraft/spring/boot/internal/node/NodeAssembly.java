@@ -44,13 +44,20 @@ public final class NodeAssembly {
         return builder.foundWithout(properties.foundWithout().toArray(String[]::new));
     }
 
-    /** Adds what the properties outside of {@code reactor-raft.discovery} say. */
-    public RaftNodeBuilder<?, ?> withDiscovery(RaftNodeBuilder<?, ?> builder) {
+    /**
+     * Adds what the properties outside of {@code reactor-raft.discovery} say.
+     *
+     * @param isOfOneTest whether nobody joins the group. Other contexts of the same tests may hold the port of the properties
+     */
+    public RaftNodeBuilder<?, ?> withDiscovery(RaftNodeBuilder<?, ?> builder, boolean isOfOneTest) {
         if (Exclusions.isSet(environment, PREFIX + "cluster-id")) {
             builder.clusterId(properties.clusterId());
         }
         if (StringUtils.hasText(properties.dataDir())) {
             builder.dataDir(dataDir(properties));
+        }
+        if (isOfOneTest) {
+            return builder.listen("127.0.0.1:0");
         }
         addresses(builder, MemberAddresses.tidy(properties.address()), MemberAddresses.tidy(properties.listen()));
         return builder;

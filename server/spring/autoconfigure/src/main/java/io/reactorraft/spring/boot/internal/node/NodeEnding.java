@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot.internal.node;
 
 import io.reactorraft.spring.NodeEnded;
 import io.reactorraft.spring.boot.RaftProperties;
+import io.reactorraft.spring.boot.internal.host.OrderedEvents;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public final class NodeEnding implements Consumer<@Nullable Throwable> {
             LOG.error("The Raft node has failed. {}", then, failure);
         }
         try {
-            application.publishEvent(new NodeEnded(failure));
+            new OrderedEvents(application).publishEvent(new NodeEnded(failure));
         } catch (Throwable failed) { // the application exits all the same
             LOG.error("A listener failed on the end of the node", failed);
         }

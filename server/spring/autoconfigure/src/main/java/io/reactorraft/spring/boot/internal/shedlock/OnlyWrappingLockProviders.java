@@ -1,10 +1,11 @@
 package io.reactorraft.spring.boot.internal.shedlock;
 
+import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import java.lang.reflect.Executable;
 import java.util.Objects;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.springframework.beans.factory.BeanFactoryUtils;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -27,24 +28,28 @@ public final class OnlyWrappingLockProviders implements ConfigurationCondition {
 
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        ConfigurableListableBeanFactory beans = Objects.requireNonNull(context.getBeanFactory());
-        return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, LockProvider.class, true, false))
-                .allMatch(name -> beans.containsBeanDefinition(name) && wraps(beans.getBeanDefinition(name), context));
+        return areAllIn(Objects.requireNonNull(context.getBeanFactory()));
     }
 
-    private static boolean wraps(BeanDefinition provider, ConditionContext context) {
+    public static boolean areAllIn(ConfigurableListableBeanFactory beans) {
+        return FallbackBean.namesOf(LockProvider.class, beans).stream()
+                .allMatch(name -> beans.containsBeanDefinition(name)
+                        && wraps(beans.getBeanDefinition(name), beans.getBeanClassLoader()));
+    }
+
+    private static boolean wraps(BeanDefinition provider, @Nullable ClassLoader loader) {
         return provider.isPrimary()
                 && provider instanceof AnnotatedBeanDefinition annotated
-                && makers(annotated, context)
+                && makers(annotated, loader)
                         .flatMap(maker -> Stream.of(maker.getParameterTypes()))
                         .anyMatch(LockProvider.class::isAssignableFrom);
     }
 
     /** The {@code @Bean} method, or the constructors of a component. */
-    private static Stream<? extends Executable> makers(AnnotatedBeanDefinition bean, ConditionContext context) {
+    private static Stream<? extends Executable> makers(AnnotatedBeanDefinition bean, @Nullable ClassLoader loader) {
         MethodMetadata factory = bean.getFactoryMethodMetadata();
         String name = factory == null ? bean.getMetadata().getClassName() : factory.getDeclaringClassName();
-        Class<?> type = ClassUtils.resolveClassName(name, context.getClassLoader());
+        Class<?> type = ClassUtils.resolveClassName(name, loader);
         return factory == null
                 ? Stream.of(type.getDeclaredConstructors())
                 : Stream.of(type.getDeclaredMethods())

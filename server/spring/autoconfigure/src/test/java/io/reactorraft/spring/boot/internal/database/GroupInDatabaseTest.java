@@ -19,9 +19,12 @@ import io.reactorraft.spring.boot.internal.form.Runner;
 import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,24 +117,55 @@ class GroupInDatabaseTest {
 
     @Test
     void eachContextOfATestLeadsAndLeavesNoRows(CapturedOutput log) {
-        ApplicationContextRunner test =
-                database.over("jdbc").withInitializer(context -> TestWithoutGroup.addTo(context.getBeanFactory()));
+        ApplicationContextRunner test = database.over("jdbc")
+                .withPropertyValues("reactor-raft.discovery.port=7311", "reactor-raft.address=127.0.0.1:7311")
+                .withInitializer(context -> TestWithoutGroup.addTo(context.getBeanFactory()));
         test.run(cached -> test.run(next -> {
             Soon.until(
                     "both lead",
                     () -> cached.getBean(RaftLeadership.class).isLeader()
                             && next.getBean(RaftLeadership.class).isLeader());
             assertThat(database.groups()).hasSize(2);
+            assertThat(awaitGroup(next).status().address())
+                    .startsWith("127.0.0.1:")
+                    .doesNotEndWith(":7311");
         }));
         assertThat(database.groups()).isEmpty();
         assertThat(log).doesNotContain("meets in an embedded database");
     }
 
     @Test
+    void aTestWhoseDatabaseHasStoppedFirstSavesNothing(CapturedOutput log) {
+        SwitchedSource source = new SwitchedSource(database.plain);
+        APPLICATION
+                .withBean(DataSource.class, () -> source)
+                .withInitializer(context -> TestWithoutGroup.addTo(context.getBeanFactory()))
+                .run(context -> {
+                    awaitGroup(context);
+                    map(context).put("nails", "7").block(Soon.LIMIT);
+                    source.goAway();
+                });
+
+        assertThat(log).doesNotContain("cannot save its state");
+    }
+
+    @Test
     void theStartWarnsOfWhatDoesHarmInProduction(CapturedOutput log) {
-        database.over("jdbc").withBean(RaftLockProvider.class).run(TestDatabase::awaitGroup);
+        database.over("jdbc").withBean(RaftLockProvider.class).run(context -> {
+            awaitGroup(context);
+            assertThat(log).as("before the first take").doesNotContain("ShedLock");
+            context.getBean(RaftLockProvider.class)
+                    .lock(new LockConfiguration(Instant.now(), "report", Duration.ofMinutes(1), Duration.ZERO))
+                    .orElseThrow()
+                    .unlock();
+        });
+
         assertThat(log)
-                .contains("meets in an embedded database", "all unnamed applications", "Keep ShedLock's own table");
+                .contains(
+                        "meets in an embedded database",
+                        "all unnamed applications",
+                        "Keep ShedLock's own table",
+                        "LockAssert");
     }
 
     @Test

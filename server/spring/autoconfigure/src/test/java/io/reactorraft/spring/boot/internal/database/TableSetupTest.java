@@ -47,6 +47,14 @@ class TableSetupTest {
     }
 
     @Test
+    void aTableInTheSchemaOfTheMigrationsIsExplained() {
+        assertRefused(
+                database.over("jdbc").withPropertyValues(MODE + "never", "spring.flyway.default-schema=shop"),
+                "not found in the schema PUBLIC",
+                "the schema that spring.flyway.default-schema names");
+    }
+
+    @Test
     void aMissingRightFailsTheStart() {
         database.sql.execute("runscript from 'classpath:io/reactorraft/sql/schema-h2.sql'");
         database.sql.execute("create user reader password ''; grant select on reactor_raft to reader");
@@ -64,10 +72,11 @@ class TableSetupTest {
         SqlGroupStore real = new JdbcGroupStore(database.plain);
         SqlGroupStore server = mock(SqlGroupStore.class, AdditionalAnswers.delegatesTo(real));
         when(server.isEmbedded()).thenReturn(Mono.just(false));
-        StepVerifier.create(new TableSetup(server, DatabaseProperties.Initialization.EMBEDDED, false).firstAttempt())
+        StepVerifier.create(
+                        new TableSetup(server, DatabaseProperties.Initialization.EMBEDDED, false, "").firstAttempt())
                 .expectError(InvalidRaftPropertyException.class)
                 .verify(Soon.LIMIT);
-        new TableSetup(server, DatabaseProperties.Initialization.ALWAYS, false)
+        new TableSetup(server, DatabaseProperties.Initialization.ALWAYS, false, "")
                 .firstAttempt()
                 .then(real.close())
                 .block(Soon.LIMIT);
@@ -78,7 +87,7 @@ class TableSetupTest {
     void aSilentDatabaseHoldsTheStartUpForOneAttempt() {
         SqlGroupStore silent = mock(SqlGroupStore.class);
         when(silent.isEmbedded()).thenReturn(Mono.never());
-        TableSetup setup = new TableSetup(silent, DatabaseProperties.Initialization.ALWAYS, false);
+        TableSetup setup = new TableSetup(silent, DatabaseProperties.Initialization.ALWAYS, false, "");
         StepVerifier.withVirtualTime(setup::firstAttempt)
                 .expectSubscription()
                 .expectNoEvent(TableSetup.LONGEST_ATTEMPT)

@@ -1,0 +1,129 @@
+package io.reactorraft.spring.boot.internal.integration;
+
+import io.reactorraft.spring.boot.internal.host.OrderedEvents;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.event.AbstractLeaderEvent;
+import org.springframework.integration.leader.event.OnGrantedEvent;
+import org.springframework.integration.leader.event.OnRevokedEvent;
+import org.springframework.integration.support.SmartLifecycleRoleController;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+
+/**
+ * Decides who hears of the group's leadership in the events of Spring Integration. Most listeners do not ask for the role of an event. If
+ * they hear two elections, two instances do the leader's work.
+ *
+ * <p>An application with roles has named its elections, so only the endpoints whose role is the group's id hear of the group. Beside an
+ * election of another library, nothing tells which one the listeners are meant for: they hear both, and the log warns. Thread-safe.
+ */
+public final class GroupAudience
+        implements ApplicationEventPublisher, ApplicationListener<AbstractLeaderEvent>, SmartInitializingSingleton {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupAudience.class);
+
+    private final ApplicationContext context;
+    private final IntegrationProperties properties;
+    private final OrderedEvents listeners;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    private volatile List<SmartLifecycleRoleController> endpoints = List.of();
+
+    public GroupAudience(ApplicationContext context, IntegrationProperties properties) {
+        this.context = context;
+        this.properties = properties;
+        this.listeners = new OrderedEvents(context);
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        endpoints = context.getBeanProvider(SmartLifecycleRoleController.class).stream()
+                .toList();
+    }
+
+    /** Takes the events of the group. */
+    @Override
+    public void publishEvent(Object event) {
+        AbstractLeaderEvent ofGroup = (AbstractLeaderEvent) event;
+        if (reachesListeners()) {
+            listeners.publishEvent(event);
+        } else if (properties.groupEvents() == null && !properties.roles().contains(ofGroup.getRole())) {
+            endpoints.forEach(controller -> controller.onApplicationEvent(ofGroup));
+        }
+    }
+
+    private boolean reachesListeners() {
+        return Objects.requireNonNullElse(
+                properties.groupEvents(), properties.roles().isEmpty());
+    }
+
+    /** Says at the start what the application should decide. */
+    void warnOfDoubts(Context group) {
+        if (properties.groupEvents() != null) {
+            return;
+        }
+        if (reachesListeners()) {
+            Stream.of(LockRegistryLeaderInitiator.class, Candidate.class)
+                    .flatMap(type -> Stream.of(context.getBeanNamesForType(type, true, false)))
+                    .findFirst()
+                    .ifPresent(name -> warnOfSecondElection("the bean '" + name + "'"));
+        } else if (hasListenersOfElections(group)) {
+            LOG.warn(
+                    "The listeners of OnGrantedEvent and OnRevokedEvent hear the roles {}, and not the group's leadership, which is the role"
+                            + " '{}'. If that is right, set {}=false. If a listener waits for that role, set the property to true, and let"
+                            + " each listener ask for the event's role",
+                    properties.roles(),
+                    group.getRole(),
+                    IntegrationProperties.GROUP_EVENTS);
+        }
+    }
+
+    /** Listeners of all events do not count, and the controller of the endpoints asks for the role. */
+    private boolean hasListenersOfElections(Context group) {
+        List<?> ofAllEvents = listeners.listenersOf(new Unrelated(this));
+        return Stream.of(
+                        new OnGrantedEvent(this, group, group.getRole()),
+                        new OnRevokedEvent(this, group, group.getRole()))
+                .flatMap(event -> listeners.listenersOf(event).stream())
+                .anyMatch(each -> !ofAllEvents.contains(each)
+                        && !(each instanceof SmartLifecycleRoleController || each instanceof GroupAudience));
+    }
+
+    /** Another library may run an election without any bean that shows it. */
+    @Override
+    public void onApplicationEvent(AbstractLeaderEvent event) {
+        if (properties.groupEvents() == null
+                && reachesListeners()
+                && !(event.getSource() instanceof IntegrationEvents)) {
+            warnOfSecondElection("the role '" + event.getRole() + "'");
+        }
+    }
+
+    private void warnOfSecondElection(String other) {
+        if (!hasWarned.getAndSet(true)) {
+            LOG.warn(
+                    "The listeners of OnGrantedEvent and OnRevokedEvent hear two elections: that of the Raft group, and that of {}. Unless"
+                            + " each listener asks for the event's role, two instances do the leader's work. Set {}=false to keep the"
+                            + " group's events from them, or true to keep both",
+                    other,
+                    IntegrationProperties.GROUP_EVENTS);
+        }
+    }
+
+    private static final class Unrelated extends ApplicationEvent {
+        private static final long serialVersionUID = 1;
+
+        Unrelated(Object source) {
+            super(source);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.reactorraft.spring.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
+import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.content;
+import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.header;
+import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
+
+import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.testkit.TestRaft;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.test.web.servlet.MockMvc;
+import org.springframework.test.web.servlet.setup.MockMvcBuilders;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.WebApplicationContext;
+import org.springframework.web.servlet.config.annotation.EnableWebMvc;
+
+/** A guarded handler of MVC. */
+@SpringBootTest
+@AutoConfigureTestRaft
+class MvcHandlerTest {
+    @Configuration(proxyBeanMethods = false)
+    @EnableWebMvc
+    @RestController
+    static class Imports {
+        @LeaderOnly
+        @PostMapping("/imports")
+        String add() {
+            return "done";
+        }
+    }
+
+    @Test
+    void aFollowerRefusesTheRequestAndSkipsADirectCall(
+            @Autowired WebApplicationContext context, @Autowired TestRaft raft) throws Exception {
+        MockMvc mvc = MockMvcBuilders.webAppContextSetup(context).build();
+        mvc.perform(post("/imports")).andExpectAll(status().isOk(), content().string("done"));
+
+        raft.moveLeadershipTo("n2");
+
+        mvc.perform(post("/imports").accept("text/html"))
+                .andExpectAll(
+                        status().isServiceUnavailable(),
+                        header().string("Retry-After", "1"),
+                        content().contentType("application/problem+json"),
+                        content().json("{'applied':'no','leader':'n2'}"));
+        assertThat(context.getBean(Imports.class).add()).isNull();
+    }
+}
