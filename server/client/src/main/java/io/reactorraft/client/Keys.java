@@ -57,7 +57,8 @@ public interface Keys<V> {
     Flux<Change<V>> watch(String prefix);
 
     /**
-     * Each change of a key that begins with the prefix, once and in order. The watch outlasts every outage, and goes on where it was. It
+     * Each change of a key that begins with the prefix, once and in order. The watch outlasts every outage, and goes on where it was. While it
+     * cannot be current, the client logs a warning, and {@link ClientStatus#available} is false. It
      * completes when the client is closed. It fails with {@link RevisionUnavailableException} if the servers have forgotten the next change.
      *
      * @param from the first revision to report, above 0

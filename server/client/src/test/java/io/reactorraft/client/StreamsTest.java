@@ -4,6 +4,9 @@ import static io.reactorraft.client.ScriptedCluster.failure;
 import static io.reactorraft.client.ScriptedCluster.refuse;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.client.internal.calls.Admission;
@@ -23,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
@@ -63,6 +67,26 @@ class StreamsTest {
 
         assertThat(starts()).containsExactly(0L, 11L, 13L, 20L);
         assertThat(seen).isCompletedWithValue(List.of(12L, 21L));
+    }
+
+    @Test
+    void aWatchThatIsNotCurrentSaysSoAndGoesOn() {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger("io.reactorraft.client");
+        log.start();
+        logger.addAppender(log);
+        cluster.on(
+                "watch",
+                List.of(
+                        Flux.just(put(1)).concatWith(refuse("no-leader")),
+                        Flux.just(put(2)).concatWith(Flux.never())));
+        CompletableFuture<Long> seen = keys.watch("", 1).take(2).count().toFuture();
+
+        cluster.pass(SECOND);
+        logger.detachAppender(log);
+
+        assertThat(seen).isCompleted();
+        assertThat(log.list).anyMatch(event -> event.getFormattedMessage().contains("is not current"));
     }
 
     @Test

@@ -50,6 +50,7 @@ class DemoTest {
             URI fromAnother = URI.create("http://127.0.0.1:" + (port + 1) + "/v1/kv/greeting");
             assertThat(soon(http, HttpRequest.newBuilder(fromAnother).build()).body())
                     .isEqualTo("hello");
+            demo.awaitOut(line -> line.strip().equals("http://127.0.0.1:" + port + "/"), SOON);
             String java = demo.awaitOut(line -> line.contains("RaftClient.builder("), SOON);
             JavaClientVisit.write(RaftClient.builder(List.of(
                     java.substring(java.indexOf('"') + 1, java.lastIndexOf('"')).split("\", \""))));

@@ -3,8 +3,7 @@ package io.reactorraft.coordination.store;
 import com.google.protobuf.ByteString;
 
 /**
- * A key that the store takes: 1 to {@value #MAX_BYTES} bytes of UTF-8 whose segments, between slashes, are neither empty
- * nor {@code .} nor {@code ..}, because proxies on the way rewrite such paths. Immutable; ordered by unsigned bytes.
+ * A key that the store takes: 1 to {@value #MAX_BYTES} bytes of UTF-8 that follow the {@link PathRule}. Immutable; ordered by unsigned bytes.
  */
 public record Key(ByteString bytes) {
 
@@ -21,16 +20,36 @@ public record Key(ByteString bytes) {
         if (!bytes.isValidUtf8()) {
             throw new IllegalArgumentException("a key must be UTF-8");
         }
-        for (String segment : bytes.toStringUtf8().split("/", -1)) {
-            if (segment.isEmpty() || segment.equals(".") || segment.equals("..")) {
-                throw new IllegalArgumentException(
-                        "a key must not have the segment '" + segment + "': proxies rewrite such paths");
-            }
+        String fault = PathRule.faultOf(bytes.toStringUtf8());
+        if (fault != null) {
+            throw new IllegalArgumentException("a key must not " + fault);
         }
     }
 
     public static Key of(String text) {
-        return new Key(ByteString.copyFromUtf8(text));
+        return new Key(encoded(text, "a key"));
+    }
+
+    /** The bytes of a prefix. An {@link IllegalArgumentException} says why no key can begin with it. */
+    public static ByteString prefix(String text) {
+        ByteString bytes = encoded(text, "a prefix");
+        if (bytes.size() > MAX_BYTES) {
+            throw new IllegalArgumentException("a prefix has at most " + MAX_BYTES + " bytes, as a key has");
+        }
+        String fault = PathRule.faultOfBeginning(text);
+        if (fault != null) {
+            throw new IllegalArgumentException("no key can begin with '" + text + "': a key must not " + fault);
+        }
+        return bytes;
+    }
+
+    /** UTF-8 has no half of a surrogate pair, and would silently take a question mark for it. */
+    private static ByteString encoded(String text, String what) {
+        ByteString bytes = ByteString.copyFromUtf8(text);
+        if (!bytes.toStringUtf8().equals(text)) {
+            throw new IllegalArgumentException(what + " must not have half of a surrogate pair");
+        }
+        return bytes;
     }
 
     @Override

@@ -149,6 +149,10 @@ final class Watcher {
         sink.complete();
     }
 
+    void fail(Throwable why) {
+        sink.error(why);
+    }
+
     /** It was cut off and does not even read that: after some sweeps its stream ends. */
     void sweepCut(int maxSweeps) {
         sweepsSinceCut++;

@@ -95,6 +95,13 @@ public final class Watches {
         }
     }
 
+    /** Ends all open watches with this error. Any thread. */
+    public void failAll(Throwable why) {
+        post(() -> List.copyOf(watchers).stream()
+                .filter(watcher -> !watcher.isOver())
+                .forEach(watcher -> watcher.fail(why)));
+    }
+
     public int count() {
         return count.get();
     }

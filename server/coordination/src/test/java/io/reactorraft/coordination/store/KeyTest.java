@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyTest {
@@ -17,9 +20,48 @@ class KeyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/", "/a", "a/", "a//b", ".", "..", "a/.", "../a", "a/./b", "a/../b"})
-    void refusesSegmentsThatProxiesRewrite(String text) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Key.of(text)).withMessageContaining("segment");
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {
+                "/, begin with a slash",
+                "/a, begin with a slash",
+                "a/, end with a slash",
+                "a//b, two slashes in a row",
+                "., segment '.'",
+                ".., segment '..'",
+                "a/., segment '.'",
+                "../a, segment '..'",
+                "a/./b, segment '.'",
+                "a/../b, segment '..'"
+            })
+    void refusesSegmentsThatProxiesRewrite(String text, String cause) {
+        assertThatIllegalArgumentException().isThrownBy(() -> Key.of(text)).withMessageContaining(cause);
+    }
+
+    /** All texts of up to six characters that matter to the rule. */
+    @Test
+    void takesAPrefixExactlyIfAKeyCanBeginWithIt() {
+        List<String> texts = List.of("");
+        for (int length = 0; length <= 6; length++) {
+            for (String text : texts) {
+                assertThat(isTaken(() -> Key.prefix(text))).as(text).isEqualTo(isTaken(() -> Key.of(text + "a")));
+            }
+            texts = texts.stream()
+                    .flatMap(text -> Stream.of("a", ".", "/").map(text::concat))
+                    .toList();
+        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Key.prefix("a\uD83D"))
+                .withMessageContaining("surrogate");
+    }
+
+    private static boolean isTaken(Runnable check) {
+        try {
+            check.run();
+            return true;
+        } catch (IllegalArgumentException refused) {
+            return false;
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.reactorraft.server.api;
 
+import io.reactorraft.coordination.store.PathRule;
 import io.reactorraft.server.text.SettingText;
 
 /**
@@ -16,17 +17,12 @@ public final class LockNames {
      * @throws IllegalArgumentException if a segment between slashes is empty, {@code .} or {@code ..}
      */
     public static String check(String name) {
-        for (String segment : name.split("/", -1)) {
-            if (segment.isEmpty() || segment.equals(".") || segment.equals("..")) {
-                String wrong = segment.isEmpty()
-                        ? "begin or end with a slash, or have two in a row"
-                        : "have the segment '" + segment + "'";
-                throw new IllegalArgumentException(
-                        name.isEmpty()
-                                ? "the name must not be empty"
-                                : "the name '" + SettingText.shown(name) + "' must not " + wrong
-                                        + ": clients and proxies rewrite such paths");
-            }
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException("the name must not be empty");
+        }
+        String fault = PathRule.faultOf(name);
+        if (fault != null) {
+            throw new IllegalArgumentException("the name '" + SettingText.shown(name) + "' must not " + fault);
         }
         return name;
     }

@@ -76,6 +76,15 @@ public final class Operations {
         }
     }
 
+    /** The prefix of this text, which is checked. Without a text, it is that of all keys. */
+    public static ByteString prefix(@Nullable String text) {
+        try {
+            return Key.prefix(text == null ? "" : text);
+        } catch (IllegalArgumentException refused) {
+            throw Problem.invalid("prefix", String.valueOf(refused.getMessage()));
+        }
+    }
+
     /** How fresh a read has to be; linearizable unless said. */
     public static Consistency consistency(@Nullable String asked) {
         if (asked == null) {

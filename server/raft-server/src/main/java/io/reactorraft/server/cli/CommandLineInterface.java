@@ -10,6 +10,7 @@ import io.reactorraft.server.cli.cluster.SnapshotCommand;
 import io.reactorraft.server.cli.cluster.StatusCommand;
 import io.reactorraft.server.cli.cluster.TransferCommand;
 import io.reactorraft.server.cli.console.ExitCode;
+import io.reactorraft.server.cli.console.Messages;
 import io.reactorraft.server.cli.console.OutputLostException;
 import io.reactorraft.server.cli.console.Results;
 import io.reactorraft.server.cli.console.RootCommand;
@@ -87,7 +88,7 @@ public final class CommandLineInterface {
      * @param out where results go. Where it is a {@link java.io.FileOutputStream}, a write that fails is an exit code
      */
     public static int run(String[] arguments, Map<String, String> environment, OutputStream out, PrintStream err) {
-        return execute(LockCommand.withEndOfFlags(arguments), environment, out, err);
+        return execute(LockCommand.withEndOfFlags(arguments), environment, out, new Messages(err));
     }
 
     private static int execute(String[] arguments, Map<String, String> environment, OutputStream out, PrintStream err) {

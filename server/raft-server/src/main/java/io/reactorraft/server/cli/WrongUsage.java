@@ -4,6 +4,7 @@ import io.reactorraft.server.cli.options.LayeredDefaults;
 import io.reactorraft.server.cli.options.SettingLines;
 import io.reactorraft.server.text.SettingText;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,6 +15,17 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** What a command line that is refused is told: one line that says what is wrong, where it came from, and what to write. */
 final class WrongUsage {
+
+    /** What other stores and the shell call our commands. */
+    private static final Map<String, String> KNOWN_ELSEWHERE = Map.of(
+            "del", "delete",
+            "rm", "delete",
+            "set", "put",
+            "ls", "range",
+            "list", "range",
+            "keys", "range",
+            "export", "range -o json for the keys, or backup for the whole store",
+            "start", "serve");
 
     private WrongUsage() {}
 
@@ -51,6 +63,9 @@ final class WrongUsage {
                     ? ": write " + meant
                     : ": it has a character that only looks right, or is not seen; write " + meant;
         }
+        if (spec.parent() == null && KNOWN_ELSEWHERE.containsKey(plain)) {
+            return ": write " + KNOWN_ELSEWHERE.get(plain);
+        }
         int at = arguments.indexOf(odd);
         if (at > 0 && !odd.isEmpty() && (arguments.get(at - 1).endsWith(",") || odd.startsWith(","))) {
             return ": a list has no blanks between its parts, or stands in quotes";
@@ -58,7 +73,7 @@ final class WrongUsage {
         boolean unread = refused instanceof UnmatchedArgumentException || refused instanceof MissingParameterException;
         boolean likeAFlag = arguments.stream()
                 .anyMatch(each -> each.startsWith("-") && !spec.optionsMap().containsKey(each.replaceFirst("=.*", "")));
-        if (unread && likeAFlag && !spec.positionalParameters().isEmpty()) {
+        if (unread && likeAFlag && lacksAParameter(spec)) {
             return ": put -- before a key or value that begins with a dash, as in '" + spec.qualifiedName() + " -- "
                     + spec.positionalParameters().stream()
                             .map(PositionalParamSpec::paramLabel)
@@ -66,5 +81,13 @@ final class WrongUsage {
                     + "'";
         }
         return "";
+    }
+
+    /** Only then may what looks like a flag be meant as a key or a value. A file can stand for the value. */
+    private static boolean lacksAParameter(CommandSpec spec) {
+        OptionSpec file = spec.findOption("--file");
+        boolean needsAll = file != null && file.originalStringValues().isEmpty();
+        return spec.positionalParameters().stream()
+                .anyMatch(each -> each.originalStringValues().isEmpty() && (needsAll || each.required()));
     }
 }

@@ -4,6 +4,9 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.api.Problem;
+import io.reactorraft.server.api.ProblemType;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -77,6 +80,7 @@ record EventStream<T>(Flux<T> events, Function<T, ByteString> text, Settings set
                                 .flatMap(frame -> write(response, frame)),
                         0)
                 .then()
+                .onErrorResume(EventStream::isStale, why -> write(response, noLeader((Problem) why)))
                 .doFinally(signal -> over.tryEmitEmpty());
         Mono<Void> comments = Flux.interval(settings.keepAlive())
                 .onBackpressureDrop()
@@ -84,6 +88,15 @@ record EventStream<T>(Flux<T> events, Function<T, ByteString> text, Settings set
                 .takeUntilOther(over.asMono())
                 .then();
         return Mono.when(written, comments);
+    }
+
+    private static boolean isStale(Throwable error) {
+        return error instanceof Problem problem && problem.type() == ProblemType.NO_LEADER;
+    }
+
+    /** The last event of a stream that is not current. */
+    private static ByteString noLeader(Problem why) {
+        return ByteString.copyFromUtf8("event: no-leader\n").concat(event(Json.bytes(why.document())));
     }
 
     private static Scheduler eventLoop(HttpServerResponse response) {

@@ -6,6 +6,7 @@ import io.reactorraft.coordination.store.Key;
 import io.reactorraft.coordination.store.Versioned;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Condition;
+import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
@@ -75,7 +76,7 @@ record KeyValueRoutes(Readiness gate) {
         refuseEncoded(exchange);
         return Body.read(exchange, "a value", Commands.MAX_VALUE_BYTES)
                 .map(value -> Operations.once(idempotencyKey, Commands.put(key, value, condition)))
-                .flatMap(command -> Operations.change(replica, command, exchange.remaining()))
+                .flatMap(command -> change(replica, command, exchange))
                 .map(result -> Answer.json(Documents.put(result))
                         .with(HttpHeaderNames.ETAG, EntityTags.tag(result.getRevision())));
     }
@@ -85,8 +86,13 @@ record KeyValueRoutes(Readiness gate) {
         Key key = key(exchange);
         exchange.query().only(Set.of());
         Command delete = Commands.delete(key, Conditions.ofChange(exchange));
-        return Operations.change(replica, Operations.once(idempotencyKey(exchange), delete), exchange.remaining())
+        return change(replica, Operations.once(idempotencyKey(exchange), delete), exchange)
                 .map(result -> Answer.json(Documents.deleted(result)));
+    }
+
+    private Mono<Result> change(Replica replica, Command command, Exchange exchange) {
+        return gate.afterFirstElection(exchange.remaining())
+                .then(Mono.defer(() -> Operations.change(replica, command, exchange.remaining())));
     }
 
     private static Key key(Exchange exchange) {

@@ -1,9 +1,11 @@
 package io.reactorraft.server.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.store.StoreView;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
+import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
 import java.util.Map;
@@ -29,16 +31,32 @@ final class RangeRoute {
 
     private static Mono<Answer> get(Replica replica, Exchange exchange) {
         Query query = exchange.query();
-        query.only(Set.of("prefix", "limit", "after", "revision", "consistency"));
-        ByteString prefix = ByteString.copyFromUtf8(query.one("prefix", ""));
+        query.only(Set.of("prefix", "limit", "after", "revision", "consistency", "fold"));
+        ByteString prefix = Operations.prefix(query.one("prefix"));
         String after = query.one("after");
         int limit = Operations.pageLimit(query.number("limit", 1));
         Operations.At at =
                 new Operations.At(Operations.consistency(query.one("consistency")), query.number("revision", 0));
+        boolean folds = isTrue(query, "fold");
         return Operations.view(replica, at, exchange.remaining())
                 .publishOn(Schedulers.parallel()) // a large page takes a while, and the node's signals must not wait
-                .map(view ->
-                        page(exchange, view, prefix, after == null ? null : ByteString.copyFromUtf8(after), limit));
+                .map(view -> folds
+                        ? folded(exchange, FoldedKeys.page(view, prefix, after, limit))
+                        : page(exchange, view, prefix, after == null ? null : ByteString.copyFromUtf8(after), limit));
+    }
+
+    private static boolean isTrue(Query query, String name) {
+        String given = query.one(name, "false");
+        if (!given.equals("true") && !given.equals("false")) {
+            throw Problem.invalid(name, "must be true or false, got '" + given + "'");
+        }
+        return given.equals("true");
+    }
+
+    private static Answer folded(Exchange exchange, ObjectNode page) {
+        Answer answer = Answer.json(page);
+        exchange.take(answer.body().size());
+        return answer;
     }
 
     private static Answer page(

@@ -44,12 +44,13 @@ final class WatchRoute {
     private Mono<? extends Reply> get(Exchange exchange) {
         Query query = exchange.query();
         query.only(Set.of("prefix", "from"));
-        ByteString prefix = ByteString.copyFromUtf8(query.one("prefix", ""));
+        ByteString prefix = Operations.prefix(query.one("prefix"));
         Long asked = query.number("from", 1);
         Long last = lastEventId(exchange);
         long from = last != null ? last + 1 : asked != null ? asked : 0;
         Object client = exchange.client();
-        Flux<WatchEvent> events = gate.opened().flatMapMany(replica -> Operations.watch(replica, prefix, from, client));
+        Flux<WatchEvent> events =
+                gate.openedForAWatch().flatMapMany(replica -> Operations.watch(replica, prefix, from, client));
         Reply stream = new EventStream<>(events, this::event, streams);
         Replica replica = gate.running();
         // 200 at once, recovered or not: a browser gives up on a stream that answers anything else. 410 is meant to.

@@ -140,6 +140,9 @@ public final class Server {
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, CATCH_UP))
                 .subscribe(index -> gate.caughtUp()));
         checks.add(ReplicaCheck.run(replica, locks, background).subscribe());
+        checks.add(new WatchCheck(replica.node().readIndex(Consistency.LINEARIZABLE), watches, background)
+                .run()
+                .subscribe());
         checks.add(ShortageCheck.run(replica, background).subscribe());
         checks.add(MemoryCheck.run(store, background).subscribe());
         checks.add(CertificateExpiry.watch(config.ports().security(), metrics.security()::expires)

@@ -1,7 +1,5 @@
 package io.reactorraft.server.rsocket;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -22,6 +20,7 @@ import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -46,12 +45,11 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
 
     private Flux<ObjectNode> watch(Request request) {
         request.only(Set.of("prefix", "from"));
-        String prefix = request.text("prefix");
         Long asked = request.number("from", 1);
         long from = asked == null ? 0 : asked;
-        ByteString bytes = ByteString.copyFromUtf8(prefix == null ? "" : prefix);
+        ByteString bytes = Operations.prefix(request.text("prefix"));
         Object address = ConnectionLimit.client(client.connection().remoteAddress());
-        Flux<WatchEvent> events = gate.opened()
+        Flux<WatchEvent> events = gate.openedForAWatch()
                 .flatMapMany(replica -> Operations.checkWatch(replica, from, address)
                         .thenMany(Operations.watch(replica, bytes, from, address)));
         return client.connection().paced(events).map(KeyRoutes::event);
@@ -92,12 +90,20 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
     private Mono<ObjectNode> range(Request request) {
         Replica replica = gate.pass();
         request.only(Set.of("prefix", "after", "limit", "revision", "consistency"));
-        ByteString prefix = ByteString.copyFromUtf8(requireNonNullElse(request.text("prefix"), ""));
+        ByteString prefix =
+                asksForTheRevision(request) ? ByteString.copyFromUtf8("/") : Operations.prefix(request.text("prefix"));
         String last = request.text("after");
         ByteString after = last == null ? null : ByteString.copyFromUtf8(last);
         int limit = Operations.pageLimit(request.number("limit", 1));
         return paced(Operations.view(replica, at(request), timeout))
                 .map(view -> Documents.page(view.revision(), view.range(prefix, after, limit, MAX_PAGE_BYTES)));
+    }
+
+    /** The Java clients of 0.4 and 0.5 learn the revision from this very request, whose prefix no key has. */
+    private static boolean asksForTheRevision(Request request) {
+        return "/".equals(request.text("prefix"))
+                && Objects.equals(request.number("limit", 1), 1_000L)
+                && request.number("revision", 0) == null;
     }
 
     private Mono<ObjectNode> put(Request request) {

@@ -8,6 +8,9 @@ import { editable, encoded, hex } from './values.js';
 // object of its own, so that a late answer is not taken for one about the next key.
 let shown = { key: null, revision: 0, lineEnd: '\n' };
 
+// What the fields had before anybody typed.
+let untouched = { key: '', value: '' };
+
 // Slashes stay, for a key's path is its text.
 function path(key) {
   return `v1/kv/${key.split('/').map(encodeURIComponent).join('/')}`;
@@ -33,30 +36,73 @@ function fill(key, about, text) {
   byId('save').hidden = text === null;
   byId('delete').hidden = true;
   byId('delete').textContent = 'Delete';
+  byId('close').textContent = 'Close';
   say(byId('editor-note'), '');
+  untouched = { key: '', value: byId('value').value };
 }
 
-export async function open(key) {
+// Whether closing would drop what somebody has typed. If so, the editor says that.
+export function holdsAnEdit() {
+  const isEdited = byId('editor').open && (byId('key').value !== untouched.key || byId('value').value !== untouched.value);
+  if (isEdited) {
+    say(byId('editor-note'), 'Your change is not saved. Save it, or discard it.');
+    byId('close').textContent = 'Discard the change';
+  }
+  return isEdited;
+}
+
+// Opens a key, or closes the editor for null.
+export function show(key) {
+  if (key === null) {
+    shown = { key: null, revision: 0, lineEnd: '\n' };
+    byId('editor').close();
+  } else {
+    open(key);
+  }
+}
+
+export function create(folder) {
+  open(null);
+  byId('key').value = folder;
+  untouched.key = folder;
+}
+
+async function open(key) {
   const mine = { key, revision: 0, lineEnd: '\n' };
   shown = mine;
   fill(key, '', key === null ? '' : null);
-  if (!byId('editor').open) {
-    byId('editor').showModal();
-  }
-  byId(key === null ? 'key' : 'close').focus();
   if (key === null) {
+    appear('key');
     return;
   }
+  // The editor appears with the answer. Before, it would cover the question for a token.
   try {
+    requireAddress(key);
     const response = await ask(`${path(key)}?consistency=stale`, { timeout: 30000 });
     const bytes = new Uint8Array(await response.arrayBuffer());
     if (shown === mine) {
+      appear('close');
       showValue(key, Number(response.headers.get('ETag').replaceAll('"', '')), bytes);
     }
   } catch (failure) {
     if (shown === mine) {
-      say(byId('editor-note'), failure.status === 404 ? 'This key was deleted.' : failure.message);
+      appear('close');
+      say(byId('editor-note'), failure.status === 404 ? 'There is no such key.' : failure.message);
     }
+  }
+}
+
+function appear(focused) {
+  if (!byId('editor').open) {
+    byId('editor').showModal();
+  }
+  byId(focused).focus();
+}
+
+// The server judges keys. But a browser rewrites a path with such a part before the server sees it.
+function requireAddress(key) {
+  if (key === '' || key.split('/').some(part => part === '.' || part === '..')) {
+    throw new Error(key === '' ? 'A key has at least one character.' : 'No part of a key can be . or ..');
   }
 }
 
@@ -109,10 +155,14 @@ async function change(method, key, body) {
 byId('change').addEventListener('submit', submitted => {
   submitted.preventDefault();
   const key = shown.key ?? byId('key').value;
-  if (key === '' || key.split('/').some(part => part === '.' || part === '..')) {
-    say(byId('editor-note'), key === '' ? 'A key has at least one character.' : 'No part of a key can be . or ..');
+  try {
+    requireAddress(key);
+  } catch (wrong) {
+    say(byId('editor-note'), wrong.message);
     byId('key').focus();
-  } else if (!byId('save').hidden) {
+    return;
+  }
+  if (!byId('save').hidden) {
     change('PUT', key, encoded(byId('value').value, shown.lineEnd));
   }
 });
@@ -126,7 +176,23 @@ byId('delete').addEventListener('click', () => {
   }
 });
 
-byId('close').addEventListener('click', () => byId('editor').close());
+byId('close').addEventListener('click', () => {
+  if (byId('close').textContent !== 'Close' || !holdsAnEdit()) {
+    byId('editor').close();
+  }
+});
+
+// Browsers let a page refuse the event 'cancel' only once in a row.
+addEventListener('keydown', pressed => {
+  if (pressed.key === 'Escape' && holdsAnEdit()) {
+    pressed.preventDefault();
+  }
+});
+byId('editor').addEventListener('cancel', cancelled => {
+  if (holdsAnEdit()) {
+    cancelled.preventDefault();
+  }
+});
 byId('editor').addEventListener('close', () => {
   shown = { key: null, revision: 0, lineEnd: '\n' };
 });

@@ -1,59 +1,82 @@
-// Lists keys as this member has them, so also without a leader, and lists them anew when one of them changes.
+// Lists keys as this member has them, so also without a leader, and lists them anew when one of them changes. Values may be
+// passwords, so the list has none.
 
-import { open } from './editor.js';
+import { addressOf, folderOf, place, showAddress } from './address.js';
+import * as editor from './editor.js';
 import { ask, events, pause } from './server.js';
 import { byId, element, say, size, visible, whole } from './text.js';
-import { preview } from './values.js';
 
 const PAGE = 50;
 const BETWEEN_LISTS = 1000;
 
-// Values come with their keys. Where listing takes long, most of the time is left to others.
+// Where listing takes long, most of the time is left to others.
 const REST = 9;
+
+// A member that is cut off ends a new watch within a second, so a watch that lasts longer is current.
+const CURRENT_AFTER = 3000;
 
 let after = null;
 let listing = null;
 
+function prefix() {
+  return byId('prefix').value;
+}
+
 function query() {
-  const asked = new URLSearchParams({ prefix: byId('prefix').value, limit: PAGE, consistency: 'stale' });
+  const asked = new URLSearchParams({ prefix: prefix(), fold: true, limit: PAGE, consistency: 'stale' });
   if (after !== null) {
     asked.set('after', after);
   }
   return asked;
 }
 
+function nameOf(entry) {
+  return entry.folder ?? entry.key;
+}
+
 function item(entry) {
-  const { text, bytes } = preview(entry.value);
-  const button = element('button', { type: 'button', class: 'key', 'data-key': entry.key }, visible(entry.key));
-  button.addEventListener('click', () => open(entry.key));
+  const name = nameOf(entry);
+  const isFolder = 'folder' in entry;
+  const href = addressOf(isFolder ? { prefix: name } : { key: name });
   return element(
     'li',
     {},
-    button,
-    element('span', { class: 'preview' }, visible(text)),
-    element('span', { class: 'about' }, `${size(bytes)}, revision ${whole(entry.revision)}`),
+    element('a', { href, class: isFolder ? 'folder' : 'key', 'data-name': name }, visible(name.slice(folderOf(prefix()).length))),
+    element('span', { class: 'about' }, isFolder ? 'folder' : `${size(entry.bytes)}, revision ${whole(entry.revision)}`),
   );
+}
+
+function showFolders() {
+  const parts = folderOf(prefix()).split('/').slice(0, -1);
+  const links = parts.map((part, i) => element('a', { href: addressOf({ prefix: `${parts.slice(0, i + 1).join('/')}/` }) }, visible(`${part}/`)));
+  byId('folders').replaceChildren(element('a', { href: addressOf({}) }, 'All keys'), ...links);
+  byId('folders').hidden = parts.length === 0;
 }
 
 function show(page) {
   const list = byId('key-list');
-  const focused = list.contains(document.activeElement) ? document.activeElement.dataset.key : null;
+  const focused = list.contains(document.activeElement) ? document.activeElement.dataset.name : null;
   list.replaceChildren(...page.entries.map(item));
-  [...list.querySelectorAll('button')].find(button => button.dataset.key === focused)?.focus();
-  const where = byId('prefix').value === '' ? '' : ' that begin like this';
+  [...list.querySelectorAll('a')].find(link => link.dataset.name === focused)?.focus();
+  const where = prefix() === '' ? '' : ' that begin like this';
   say(byId('keys-note'), page.entries.length === 0 ? `There are no${after === null ? '' : ' further'} keys${where}.` : '');
   byId('first-page').hidden = after === null;
   byId('next-page').hidden = !page.more;
-  byId('next-page').onclick = () => go(page.entries.at(-1).key);
+  byId('next-page').onclick = () => go(nameOf(page.entries.at(-1)));
 }
 
 // Completes with the next change, or when the stream ends; the list is read anew then, which mends whatever was missed.
-async function changed(prefix, revision, signal) {
-  const asked = new URLSearchParams({ prefix, from: revision + 1 });
-  for await (const event of events(`v1/watch?${asked}`, signal)) {
-    return event;
+async function changed(revision, signal) {
+  const asked = new URLSearchParams({ prefix: prefix(), from: revision + 1 });
+  const current = setTimeout(() => { byId('keys-old').hidden = true; }, CURRENT_AFTER);
+  try {
+    for await (const event of events(`v1/watch?${asked}`, signal)) {
+      byId('keys-old').hidden = event.type !== 'no-leader';
+      return;
+    }
+  } finally {
+    clearTimeout(current);
   }
-  return null;
 }
 
 async function list(signal) {
@@ -66,22 +89,50 @@ async function list(signal) {
       }
       show(page);
       const took = performance.now() - began;
-      await changed(byId('prefix').value, page.revision, signal);
+      await changed(page.revision, signal);
       await pause(Math.max(BETWEEN_LISTS, REST * took));
     } catch (failure) {
-      if (!signal.aborted) {
-        say(byId('keys-note'), failure.status ? failure.message : 'The keys cannot be listed now.');
-        await pause(BETWEEN_LISTS);
+      if (signal.aborted) {
+        return;
       }
+      if (failure.type === 'invalid') {
+        show({ entries: [], more: false });
+        say(byId('keys-note'), failure.message);
+        return;
+      }
+      say(byId('keys-note'), failure.status ? failure.message : 'The keys cannot be listed now.');
+      await pause(BETWEEN_LISTS);
     }
   }
 }
 
 function go(to) {
   after = to;
+  showFolders();
   listing?.abort();
   listing = new AbortController();
   list(listing.signal);
+}
+
+function followAddress(wanted) {
+  if (editor.holdsAnEdit()) {
+    showAddress({ prefix: prefix() });
+    return;
+  }
+  if (wanted !== prefix()) {
+    byId('prefix').value = wanted;
+    go(null);
+  }
+  editor.show(place().key);
+}
+
+// A key that is opened from the list leaves the list as it is.
+function wantedPrefix(isFirst) {
+  const { prefix: given, key } = place();
+  if (key === null) {
+    return given;
+  }
+  return !isFirst && key.startsWith(prefix()) ? prefix() : folderOf(key);
 }
 
 // Until the signal aborts.
@@ -91,6 +142,17 @@ export function follow(signal) {
 }
 
 byId('search').addEventListener('submit', submitted => submitted.preventDefault());
-byId('prefix').addEventListener('input', () => go(null));
+byId('prefix').addEventListener('input', () => {
+  showAddress({ prefix: prefix() });
+  go(null);
+});
 byId('first-page').addEventListener('click', () => go(null));
-byId('new-key').addEventListener('click', () => open(null));
+byId('new-key').addEventListener('click', () => editor.create(folderOf(prefix())));
+byId('editor').addEventListener('close', () => {
+  if (!byId('editor').open) {
+    showAddress({ prefix: prefix() });
+  }
+});
+addEventListener('hashchange', () => followAddress(wantedPrefix(false)));
+byId('prefix').value = wantedPrefix(true);
+editor.show(place().key);

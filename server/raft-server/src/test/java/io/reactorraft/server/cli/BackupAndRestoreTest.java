@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.member.FakeServers;
 import io.reactorraft.server.member.Server;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -14,7 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +65,33 @@ class BackupAndRestoreTest {
         try (var files = Files.list(directory)) {
             assertThat(files.toList()).as("nothing is left half written").hasSize(2);
         }
+    }
+
+    @Test
+    void aBackupIsReadThroughGzipAndAnotherFormatIsNamed() throws IOException {
+        run("put", "a", "1");
+        Path plain = directory.resolve("store.backup");
+        run("backup", "--to", plain.toString());
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
+            Files.copy(plain, gzip);
+        }
+
+        assertThat(check(packed.toByteArray()).out()).contains("revision 1 of cluster test", "whole");
+        for (int length : new int[] {5, packed.size() / 2, packed.size() - 1}) {
+            assertThat(check(Arrays.copyOf(packed.toByteArray(), length)).err())
+                    .contains("gzip, and is damaged: it breaks off");
+        }
+        assertThat(check(HexFormat.of().parseHex("28b52ffd0000")).err()).contains("packed with zstd: unpack it first");
+    }
+
+    private Ran check(byte[] file) throws IOException {
+        return Ran.run(
+                Map.of(),
+                "restore",
+                "--check",
+                "--from",
+                Files.write(directory.resolve("copy"), file).toString());
     }
 
     @Test

@@ -66,6 +66,21 @@ class ClientCommandsTest {
         assertThat(run("get", "b", "--revision", "2").out()).isEqualTo("\0\1\2");
     }
 
+    @Test
+    void aLeadingSlashIsNamed() {
+        for (Ran ran : List.of(run("range", "/config/"), run("watch", "/config/"), run("put", "/config/db", "1"))) {
+            assertThat(ran.code()).isEqualTo(1);
+            assertThat(ran.err()).contains("must not begin with a slash");
+        }
+    }
+
+    @Test
+    void escapeCodesOfANameDoNotReachTheTerminal() {
+        for (Ran ran : List.of(run("get", "a\u001B[31mb"), run("get", "a", "--\u001B[31mb"))) {
+            assertThat(ran.err()).contains("\\u001B[31mb").doesNotContain("\u001B");
+        }
+    }
+
     /** The disk is full, for instance. */
     @Test
     void aResultThatIsLostIsAnExitCode() {

@@ -95,6 +95,21 @@ class CommandLineInterfaceTest {
         refused(run(Map.of(), with("--join", "a:1,", "b:2")), "a list has no blanks between its parts");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"put k v --lease=12", "put k --file f --lease=12", "get k --prefix", "range --keys-only"})
+    void anUnknownFlagIsNotTakenForAKey(String arguments) {
+        Ran ran = run(Map.of(), arguments.split(" ", -1));
+
+        refused(ran, "Unknown option");
+        assertThat(ran.err()).doesNotContain("dash");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"del k, write delete", "ls, write range", "export, write range -o json"})
+    void aCommandOfAnotherStoreIsTranslated(String arguments, String advice) {
+        refused(run(Map.of(), arguments.split(" ", -1)), advice);
+    }
+
     @Test
     void nothingToDoIsWrongUsage() {
         refused(run(Map.of()), "say what to do: serve, demo or wal");

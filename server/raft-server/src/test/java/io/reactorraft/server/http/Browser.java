@@ -158,12 +158,20 @@ final class Browser implements AutoCloseable {
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 700));
     }
 
-    /** What the window shows, as PNG, scaled by this factor. */
+    /** What the window shows, as PNG. */
+    byte[] picture() {
+        return picture(Map.of("format", "png"));
+    }
+
+    /** The top left part of the page, as PNG, scaled by this factor. */
     byte[] picture(int width, int height, double scale) {
         Map<String, Number> clip = Map.of("x", 0, "y", 0, "width", width, "height", height, "scale", scale);
-        String data = send(session, "Page.captureScreenshot", Map.of("format", "png", "clip", clip))
-                .path("data")
-                .asText();
+        return picture(Map.of("format", "png", "clip", clip));
+    }
+
+    private byte[] picture(Map<String, ?> options) {
+        String data =
+                send(session, "Page.captureScreenshot", options).path("data").asText();
         return Base64.getDecoder().decode(data);
     }
 

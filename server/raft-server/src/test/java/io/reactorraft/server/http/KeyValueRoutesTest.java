@@ -3,15 +3,20 @@ package io.reactorraft.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.Key;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 class KeyValueRoutesTest {
 
@@ -292,5 +297,25 @@ class KeyValueRoutesTest {
         assertThat(http.node.lastConsistency())
                 .as("a member that is behind cannot tell")
                 .isEqualTo(Consistency.LINEARIZABLE);
+    }
+
+    @Test
+    void aWriteRightAfterTheStartWaitsForTheFirstLeader() {
+        try (HttpFixture starting = new HttpFixture().behind()) {
+            assertThat(starting.gate.afterFirstElection(Duration.ZERO).toFuture())
+                    .as("without time")
+                    .isCompleted();
+            CompletableFuture<Void> waiting =
+                    starting.gate.afterFirstElection(HttpFixture.SOON).toFuture();
+            starting.node.before(Mono.defer(() ->
+                    waiting.isDone() ? Mono.empty() : Mono.error(new RaftException.NotLeader("nobody leads", null))));
+
+            StepVerifier.create(starting.exchange("PUT", "/v1/kv/a", "1").map(HttpFixture.Response::status))
+                    .thenAwait(Duration.ofMillis(300))
+                    .then(starting.gate::caughtUp)
+                    .expectNext(200)
+                    .expectComplete()
+                    .verify(HttpFixture.SOON);
+        }
     }
 }

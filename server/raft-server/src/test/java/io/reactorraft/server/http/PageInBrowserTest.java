@@ -21,56 +21,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
-/** The page as people use it, in a real browser where one is installed. */
-@Tag("campaign")
-class PageInBrowserTest {
-
-    private static final String MARKUP = "<img src=x onerror=alert(1)>";
-
-    @TempDir
-    static Path profile;
-
-    private static @Nullable Browser started;
-
-    private final HttpFixture http = new HttpFixture().running();
-    private final Browser browser = requireNonNull(started);
-
-    @BeforeAll
-    static void start() {
-        started = Browser.start(profile);
-    }
-
-    @AfterAll
-    static void end() {
-        if (started != null) {
-            started.close();
-        }
-    }
-
-    @BeforeEach
-    void open() {
-        browser.resize(1280, 800);
-        browser.open("http://" + http.api.address() + "/");
-        browser.await("#verdict", "n1 leads"); // until then nothing else is shown
-    }
-
-    @AfterEach
-    void close() {
-        browser.open("about:blank");
-        http.close();
-    }
+/** The members, figures and locks of the page, as people use it. */
+class PageInBrowserTest extends InBrowser {
 
     @Test
     void tellsWhoLeadsAndWhenThatChanges() {
@@ -110,18 +68,6 @@ class PageInBrowserTest {
     }
 
     @Test
-    void keysAndValuesStayText() {
-        http.put("/v1/kv/%3Cimg%20src=x%20onerror=alert(1)%3E", "<script>alert(2)</script>");
-        browser.await("#key-list .key", MARKUP);
-        browser.await("#key-list .preview", "<script>alert(2)</script>");
-        http.put("/v1/kv/%3Cimg%20src=x%20onerror=alert(1)%3E", "a\u202Eb");
-        browser.await("#key-list .preview", "aU+202Eb");
-        assertThat(browser.evaluate("document.querySelectorAll('img, script:not([src])').length")
-                        .asInt())
-                .isZero();
-    }
-
-    @Test
     void locksAndSessionsAreShownAndTheirNamesStayText() {
         browser.await("#lock-note", "Nobody holds one.");
         String session = hold("%3Cscript%3E", "%3Cimg%20src=x%20onerror=alert(1)%3E");
@@ -148,113 +94,8 @@ class PageInBrowserTest {
         return session;
     }
 
-    @Test
-    void aKeyThatExistsOrThatNoAddressCanNameIsNotMade() {
-        http.put("/v1/kv/a", "1");
-        browser.await("#key-list .key", "a");
-        browser.tabTo("new-key");
-        browser.press("Enter");
-        browser.tabTo("key");
-        browser.type("a");
-        browser.tabTo("save");
-        browser.press("Enter");
-        browser.await("#editor-note", "There is such a key already");
-        browser.tabTo("key");
-        browser.type("a/../b");
-        browser.tabTo("save");
-        browser.press("Enter");
-        browser.await("#editor-note", "No part of a key can be . or ..");
-        assertThat(http.get("/v1/kv/b").status()).isEqualTo(404);
-    }
-
-    @Test
-    void theKeyboardAloneMakesChangesAndDeletesAKey() {
-        browser.await("#keys-note", "There are no keys.");
-        browser.tabTo("new-key");
-        browser.press("Enter");
-        browser.tabTo("key");
-        browser.type("a/b c");
-        browser.tabTo("value");
-        browser.type("1");
-        browser.tabTo("save");
-        browser.press("Enter");
-        browser.await("#key-list .key", "a/b c");
-        assertThat(http.get("/v1/kv/a/b%20c").body()).isEqualTo("1");
-
-        openFirstKey();
-        browser.type("2\n");
-        browser.tabTo("save");
-        browser.press("Enter");
-        browser.await("#key-list .preview", "12");
-        assertThat(http.get("/v1/kv/a/b%20c").body()).isEqualTo("12\n");
-
-        openFirstKey();
-        browser.tabTo("delete");
-        browser.press("Enter");
-        browser.await("#delete", "Delete it for good");
-        assertThat(http.get("/v1/kv/a/b%20c").status()).isEqualTo(200);
-        browser.press("Enter");
-        browser.await("#keys-note", "There are no keys.");
-        assertThat(http.get("/v1/kv/a/b%20c").status()).isEqualTo(404);
-    }
-
-    /** With the cursor behind its value. */
-    private void openFirstKey() {
-        browser.evaluate("document.querySelector('#key-list button').focus()");
-        browser.press("Enter");
-        browser.await("#about-value", "revision");
-        browser.evaluate("document.getElementById('value').setSelectionRange(1e6, 1e6)");
-    }
-
-    @Test
-    void aChangeOfSomebodyElseIsNotOverwritten() {
-        http.put("/v1/kv/a", "1\r\n2");
-        browser.await("#key-list .key", "a");
-        openFirstKey();
-        http.put("/v1/kv/a", "theirs");
-        browser.tabTo("save");
-        browser.press("Enter");
-        browser.await("#editor-note", "Somebody else changed this key meanwhile");
-        assertThat(http.get("/v1/kv/a").body()).isEqualTo("theirs");
-    }
-
-    @Test
-    void lineEndsOfAValueStay() {
-        http.put("/v1/kv/a", "1\r\n2");
-        browser.await("#key-list .key", "a");
-        openFirstKey();
-        browser.type("\n3");
-        browser.tabTo("save");
-        browser.press("Enter");
-        browser.await("#key-list .preview", "1 2 3");
-        assertThat(http.get("/v1/kv/a").body()).isEqualTo("1\r\n2\r\n3");
-    }
-
-    @Test
-    void asksForATokenAndSaysWhatItDoesNotAllow(@TempDir Path directory) throws IOException {
-        Path tokens = Files.writeString(directory.resolve("tokens"), "reads read\nwrites write\n");
-        SecurityFiles security = new SecurityFiles(null, null, tokens, Set.of());
-        try (HttpFixture guarded = new HttpFixture(security).running()) {
-            guarded.put("/v1/kv/a", "1", "Authorization", "Bearer writes");
-            browser.open("http://" + guarded.api.address() + "/");
-            browser.await("#access:not([hidden]) label", "This server asks for a token");
-            browser.type("unknown");
-            browser.press("Enter");
-            browser.await("#access-note", "The server refused that token.");
-            browser.type("reads");
-            browser.press("Enter");
-            browser.await("#verdict", "n1 leads");
-            browser.await("#key-list .key", "a");
-            openFirstKey();
-            browser.tabTo("save");
-            browser.press("Enter");
-            browser.await("#editor-note", "Not changed: ");
-            browser.open("about:blank");
-        }
-    }
-
     @ParameterizedTest
-    @ValueSource(ints = {360, 768, 1280})
+    @ValueSource(ints = {375, 768, 1280})
     void nothingStandsBesideTheScreen(int width) {
         http.put("/v1/kv/" + "long".repeat(100), "value ".repeat(100));
         http.node.alarms(new Alarm(Alarm.Kind.DISK_FULL, "/a/very/long/path".repeat(20)));
@@ -272,7 +113,7 @@ class PageInBrowserTest {
     void whatDoesNotChangeStaysAsItIs() {
         http.put("/v1/kv/b", "1");
         browser.await("#key-list .key", "b");
-        browser.evaluate("document.querySelector('#key-list button').focus()");
+        browser.evaluate("document.querySelector('#key-list a').focus()");
         browser.evaluate("kept = document.querySelector('#member-rows tr:first-child th'), 0");
 
         http.put("/v1/kv/a", "1");
@@ -310,7 +151,7 @@ class PageInBrowserTest {
 
             browser.await("#alarm-list", "A member cannot be reached: n3");
             browser.await("#member-rows .lost", "lost at");
-            browser.await("#key-list .key", "orders/17");
+            browser.await("#key-list .folder", "orders/");
             browser.await("#verdict", "leads");
             int bottom = browser.evaluate("document.getElementById('members').getBoundingClientRect().bottom | 0")
                     .asInt();

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +77,42 @@ class RangeRouteTest {
         }
         assertThat(http.get("/v1/kv").json().path("entries")).hasSize(100);
         assertThat(http.get("/v1/kv?limit=1000").json().path("entries")).hasSize(120);
+    }
+
+    @Test
+    void aPrefixThatNoKeyCanHaveIsRefusedWithItsCause() {
+        Map<String, String> causes = Map.of(
+                "/config/",
+                "begin with a slash",
+                "a//",
+                "two slashes",
+                "a/../",
+                "segment '..'",
+                "x".repeat(1025),
+                "at most 1024 bytes");
+        causes.forEach((prefix, cause) -> Stream.of("/v1/kv", "/v1/watch")
+                .forEach(route -> assertThat(http.get(route + "?prefix=" + prefix)
+                                .isProblem(400, "invalid", "no")
+                                .path("detail")
+                                .asText())
+                        .contains(cause)));
+        assertThat(http.get("/v1/kv?prefix=a/..").status()).as("a/..b is a key").isEqualTo(200);
+    }
+
+    @Test
+    void aFoldedListHasFoldersAndNoValues() {
+        for (String key : List.of("a", "a/1", "a/b/1", "a/%F4%8F%BF%BFz", "a0", "b/1")) {
+            http.put("/v1/kv/" + key, "secret");
+        }
+
+        assertThat(http.get("/v1/kv?fold=true&limit=2").body())
+                .isEqualTo(
+                        "{\"revision\":6,\"entries\":[{\"key\":\"a\",\"bytes\":6,\"revision\":1},{\"folder\":\"a/\"}],\"more\":true}");
+        assertThat(http.get("/v1/kv?fold=true&after=a/").body())
+                .endsWith("[{\"key\":\"a0\",\"bytes\":6,\"revision\":5},{\"folder\":\"b/\"}],\"more\":false}");
+        assertThat(http.get("/v1/kv?fold=true&prefix=a/").json().findValuesAsText("folder"))
+                .containsExactly("a/b/");
+        http.get("/v1/kv?fold=yes").isProblem(400, "invalid", "no");
     }
 
     private static List<String> keys(Response response) {

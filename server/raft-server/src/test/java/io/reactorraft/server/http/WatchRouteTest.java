@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.store.Watches;
+import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -221,6 +222,20 @@ class WatchRouteTest {
         } finally {
             server.disposeNow(SOON);
             loops.dispose();
+        }
+    }
+
+    @Test
+    void aWatchThatIsNotCurrentEndsWithTheReason() {
+        try (HttpFixture http = new HttpFixture().running()) {
+            StepVerifier.create(lines(http, "/v1/watch"))
+                    .expectNextCount(4)
+                    .then(() -> http.watches.failAll(Problem.noLeader("cut off", null)))
+                    .expectNext("event: no-leader")
+                    .assertNext(line -> assertThat(line).startsWith("data: {").contains("\"detail\":\"cut off\""))
+                    .expectNext("")
+                    .expectComplete()
+                    .verify(SOON);
         }
     }
 

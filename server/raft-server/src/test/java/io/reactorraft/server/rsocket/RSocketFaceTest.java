@@ -16,6 +16,7 @@ import io.reactorraft.server.access.Access;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.api.Json;
+import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.member.FakeNode;
@@ -129,6 +130,8 @@ class RSocketFaceTest {
                 "kv.put | {\"key\":\"a\",\"value\":\"MQ==\",\"writer\":1,\"number\":1} | writer-ended",
                 "kv.range | {\"limit\":1001} | invalid",
                 "kv.range | {\"revision\":9} | revision-ahead",
+                "kv.range | {\"prefix\":\"/config/\",\"limit\":1000} | invalid",
+                "kv.range | {\"prefix\":\"/\"} | invalid",
                 "kv.list | {} | not-found",
                 "watch | {} | invalid",
             })
@@ -199,6 +202,26 @@ class RSocketFaceTest {
         assertThat(first.path("more").asBoolean()).isTrue();
         assertThat(second.findValuesAsText("key")).containsExactly("k3");
         assertThat(second.path("more").asBoolean()).isFalse();
+    }
+
+    @Test
+    void theReleasedClientsStillLearnTheRevision() {
+        ask("kv.put", "{\"key\":\"a\",\"value\":\"MQ==\"}");
+
+        assertThat(ask("kv.range", "{\"prefix\":\"/\",\"limit\":1000}"))
+                .hasToString("{\"revision\":1,\"entries\":[],\"more\":false}");
+    }
+
+    @Test
+    void aWatchIsRefusedForAWrongPrefixAndEndsIfItIsNotCurrent() {
+        StepVerifier.create(client.requestStream(payload("watch", "{\"prefix\":\"/a\"}")))
+                .expectErrorMatches(error -> String.valueOf(error.getMessage()).contains("begin with a slash"))
+                .verify(SOON);
+        StepVerifier.create(client.requestStream(payload("watch", "{}")).map(RSocketFaceTest::text))
+                .expectNextCount(1)
+                .then(() -> watches.failAll(Problem.noLeader("cut off", null)))
+                .expectErrorMatches(error -> String.valueOf(error.getMessage()).contains("problem:no-leader"))
+                .verify(SOON);
     }
 
     @Test

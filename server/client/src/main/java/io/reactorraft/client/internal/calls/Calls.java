@@ -178,6 +178,11 @@ public final class Calls {
     private void warnIfRefused(Failure failure) {
         if (failure.isTransient() && !failure.blamesServer()) {
             warnings.warn("refused", "The server refuses a stream, and the client keeps trying: " + failure.detail());
+        } else if (Failure.ofType(Failure.NO_LEADER).test(failure)) {
+            warnings.warn(
+                    "stale",
+                    "A watch or another stream is not current, and the client looks for another server: "
+                            + failure.detail());
         }
     }
 

@@ -13,6 +13,7 @@ public final class Failure extends RuntimeException {
     public static final String PRECONDITION = "precondition";
     public static final String UPGRADE_NEEDED = "upgrade-needed";
     public static final String WRITER_ENDED = "writer-ended";
+    public static final String NO_LEADER = "no-leader";
     public static final String FOREIGN = "foreign";
     public static final String UNANSWERED = "unanswered";
 
@@ -28,7 +29,7 @@ public final class Failure extends RuntimeException {
 
     /** Another server may do better. */
     private static final Set<String> OF_THE_SERVER =
-            Set.of(LOST, UNANSWERED, TLS, "no-leader", "not-ready", "outcome-unknown", "timeout");
+            Set.of(LOST, UNANSWERED, TLS, NO_LEADER, "not-ready", "outcome-unknown", "timeout");
 
     /** The servers and the client renew a token at different moments. */
     private static final Set<String> PASSING = Set.of(OVERLOADED, DISK_FULL, UNAUTHENTICATED);

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -29,7 +29,8 @@ public final class RemoteKeys<V> implements Keys<V> {
     /** Keys that the client asks for at a time. Servers also bound the bytes of a page. */
     static final int PAGE = 1_000;
 
-    private static final Pattern IMPOSSIBLE_SEGMENT = Pattern.compile("(^|/)[.]{0,2}/");
+    /** Every range tells the revision, and this one is most likely empty. */
+    private static final String UNUSED_PREFIX = "reactor-raft/probe/";
 
     private final Calls calls;
     private final Writes writes;
@@ -107,8 +108,7 @@ public final class RemoteKeys<V> implements Keys<V> {
 
     @Override
     public Mono<Long> revision() {
-        // No key begins with a slash.
-        return page("/", null, null).map(page -> page.number("revision"));
+        return page(UNUSED_PREFIX, null, null).map(page -> page.number("revision"));
     }
 
     @Override
@@ -180,25 +180,20 @@ public final class RemoteKeys<V> implements Keys<V> {
 
     /** A server closes the connection for a request that is far too large. So the client checks sizes itself. */
     private static Document request(String key) {
-        try {
-            if (!Key.of(key).toString().equals(key)) {
-                throw new IllegalArgumentException("a key must not have half of a surrogate pair");
-            }
-        } catch (IllegalArgumentException wrong) {
-            throw new RaftException.Rejected(String.valueOf(wrong.getMessage()));
-        }
-        return new Document().with("key", key);
+        return new Document().with("key", checked(key, Key::of));
     }
 
     private static String requirePrefix(String prefix) {
-        if (ByteString.copyFromUtf8(prefix).size() > Key.MAX_BYTES) {
-            throw new RaftException.Rejected("a prefix has at most " + Key.MAX_BYTES + " bytes, as a key has");
+        return checked(prefix, Key::prefix);
+    }
+
+    private static String checked(String text, Consumer<String> rule) {
+        try {
+            rule.accept(text);
+            return text;
+        } catch (IllegalArgumentException wrong) {
+            throw new RaftException.Rejected(String.valueOf(wrong.getMessage()));
         }
-        if (IMPOSSIBLE_SEGMENT.matcher(prefix).find()) {
-            throw new RaftException.Rejected("no key can begin with '" + prefix
-                    + "': a key has no slash at its start, and no segment that is empty, . or ..");
-        }
-        return prefix;
     }
 
     private static void requireRevision(long revision, long least) {

@@ -41,7 +41,7 @@ public final class RangeCommand extends ClientCommand {
         long left = limit;
         JsonNode page;
         do {
-            String query = "/v1/kv?prefix=" + KeyPath.encoded(prefix) + "&limit=" + Math.min(PAGE, left)
+            String query = "/v1/kv?" + KeyPath.prefix(prefix) + "&limit=" + Math.min(PAGE, left)
                     + (after == null ? "" : "&after=" + KeyPath.encoded(after))
                     + (at == null ? "" : "&revision=" + at);
             page = endpoints.json(Endpoints.Request.get(query));

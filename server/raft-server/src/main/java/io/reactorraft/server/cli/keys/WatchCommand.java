@@ -13,6 +13,7 @@ import io.reactorraft.server.cli.remote.ResumedStream;
 import io.reactorraft.server.text.SettingText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,6 +27,8 @@ import picocli.CommandLine.Parameters;
         description = "Shows changes under a prefix as they come. Ctrl-C ends it.")
 public final class WatchCommand extends ClientCommand {
 
+    private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(10);
+
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "What their keys begin with.")
     private String prefix = "";
 
@@ -36,13 +39,15 @@ public final class WatchCommand extends ClientCommand {
     private long count = Long.MAX_VALUE;
 
     private long shown;
+    private @Nullable Long warnedNanos;
 
     @Override
     public Integer call() throws IOException {
         if (count > 0) {
+            String watched = KeyPath.prefix(prefix);
             Endpoints endpoints = new Endpoints(client);
             long first = from == null ? now(endpoints) + 1 : from;
-            String path = "/v1/watch?prefix=" + KeyPath.encoded(prefix) + "&from=" + first;
+            String path = "/v1/watch?" + watched + "&from=" + first;
             new ResumedStream(endpoints, root.out::readerHasGone).read(path, this::isNotEnough);
         }
         return ExitCode.DONE;
@@ -60,8 +65,21 @@ public final class WatchCommand extends ClientCommand {
         if (event.name().equals("put") || event.name().equals("delete")) {
             show(event);
             shown++;
+        } else if (event.name().equals("no-leader")) {
+            warn(Json.parse(event.data().getBytes(StandardCharsets.UTF_8))
+                    .path("detail")
+                    .asText());
         }
         return shown < count;
+    }
+
+    /** Without a majority, every member ends the stream at once. */
+    private void warn(String why) {
+        long now = System.nanoTime();
+        if (warnedNanos == null || now - warnedNanos >= BETWEEN_WARNINGS.toNanos()) {
+            warnedNanos = now;
+            root.err.println(spec.qualifiedName() + ": " + why + "; trying the next endpoint");
+        }
     }
 
     private void show(EventLines.Event event) throws IOException {

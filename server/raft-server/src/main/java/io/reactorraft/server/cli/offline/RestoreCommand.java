@@ -5,6 +5,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.BackupHeader;
 import io.reactorraft.server.backup.BackupReader;
+import io.reactorraft.server.backup.Compression;
 import io.reactorraft.server.backup.Predecessor;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
@@ -14,7 +15,7 @@ import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.serve.MemberFile;
 import io.reactorraft.server.cli.serve.ServeSettings;
 import io.reactorraft.server.text.SettingText;
-import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,7 +49,11 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
 
     private static final Path STANDARD_INPUT = Path.of("-");
 
-    @Option(names = "--from", paramLabel = "FILE", required = true, description = "The backup; - is standard input.")
+    @Option(
+            names = "--from",
+            paramLabel = "FILE",
+            required = true,
+            description = "The backup, plain or packed with gzip; - is standard input.")
     private Path from = Path.of("");
 
     @Option(
@@ -136,10 +142,15 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
         if (!isPiped && (!Files.exists(from) || Files.isDirectory(from))) {
             throw new RequestFailedException(ExitCode.REFUSED, from + " is no file");
         }
-        try (InputStream in = new BufferedInputStream(isPiped ? System.in : Files.newInputStream(from), 1 << 16)) {
-            BackupReader reader = new BackupReader(isPiped ? "standard input" : from.toString(), in);
+        String name = isPiped ? "standard input" : from.toString();
+        try (InputStream file = isPiped ? System.in : Files.newInputStream(from);
+                InputStream in = Compression.unpacked(name, file)) {
+            BackupReader reader = new BackupReader(name, in);
             reader.into(store);
             return reader.header();
+        } catch (EOFException | ZipException ofGzip) {
+            String why = ofGzip instanceof EOFException ? "it breaks off" : String.valueOf(ofGzip.getMessage());
+            throw new RequestFailedException(ExitCode.REFUSED, name + " is packed with gzip, and is damaged: " + why);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.reactorraft.server.cli.remote;
 
+import io.reactorraft.coordination.store.Key;
+import io.reactorraft.server.cli.console.ExitCode;
+import io.reactorraft.server.cli.console.RequestFailedException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
@@ -10,6 +13,16 @@ public final class KeyPath {
 
     public static String of(String key) {
         return "/v1/kv/" + encoded(key);
+    }
+
+    /** The parameter for a prefix. Members of earlier releases accept any prefix, so it is checked here, too. */
+    public static String prefix(String prefix) {
+        try {
+            Key.prefix(prefix);
+        } catch (IllegalArgumentException wrong) {
+            throw new RequestFailedException(ExitCode.REFUSED, "prefix: " + wrong.getMessage());
+        }
+        return "prefix=" + encoded(prefix);
     }
 
     public static String encoded(String text) {

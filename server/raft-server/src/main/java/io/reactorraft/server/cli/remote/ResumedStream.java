@@ -63,6 +63,7 @@ public final class ResumedStream {
                 throw new OutputLostException("nobody reads the result any more", true);
             }
             if (more) {
+                endpoints.passOver(); // a member that is cut off would take the stream again
                 Endpoints.pause(pause);
             }
         }

@@ -115,6 +115,8 @@ public final class DemoCommand extends Subcommand implements Callable<Integer> {
                   curl http://%2$s/v1/kv/greeting
                   curl -N http://%1$s/v1/leadership
                   curl http://%1$s/v1/status
+                In a browser, to see the members and the keys:
+                  http://%1$s/
                 From Java:
                   RaftClient.builder(%3$s).build()
                 Ctrl-C ends it. Who leads:

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.reactorraft.server.cli.CommandLineInterface;
+import io.reactorraft.server.cli.Ran;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -44,6 +45,32 @@ class WatchCommandTest {
         }
         assertThat(asked).containsExactly("prefix=a&from=8", "prefix=a&from=8");
         assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("       8  put     a  1\n");
+    }
+
+    @Test
+    void aMemberThatIsCutOffIsLeftWithAWarning() throws IOException {
+        HttpServer cutOff = member("event: no-leader\ndata: {\"detail\":\"not current\"}\n\n");
+        HttpServer current = member(EVENT);
+        try {
+            String endpoints = "127.0.0.1:" + cutOff.getAddress().getPort() + ",127.0.0.1:"
+                    + current.getAddress().getPort();
+
+            assertThat(Ran.at(endpoints, "watch", "--from", "8", "--count", "1", "--timeout", "60s"))
+                    .isEqualTo(new Ran(
+                            0,
+                            "       8  put     a  1\n",
+                            "raft-server watch: not current; trying the next endpoint\n"));
+        } finally {
+            cutOff.stop(0);
+            current.stop(0);
+        }
+    }
+
+    private static HttpServer member(String stream) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> tell(exchange, stream));
+        server.start();
+        return server;
     }
 
     private static void tell(HttpExchange exchange, String body) throws IOException {

@@ -1,0 +1,45 @@
+package io.reactorraft.coordination.store;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule for keys and for the names of locks: no segment between slashes is empty, {@code .} or {@code ..}. Some clients and proxies
+ * rewrite such paths and others do not. HTTP, RSocket, the command line and the Java client all ask here.
+ */
+public final class PathRule {
+    private PathRule() {}
+
+    /** What is wrong with a path that is not empty, as the end of a sentence that begins with "must not". Null: nothing. */
+    public static @Nullable String faultOf(String path) {
+        String fault = faultOfBeginning(path);
+        if (fault != null) {
+            return fault;
+        }
+        return path.endsWith("/")
+                ? because("end with a slash")
+                : faultOfSegment(path.substring(path.lastIndexOf('/') + 1));
+    }
+
+    /** The same for the beginning of a path, whose last segment may still go on. */
+    public static @Nullable String faultOfBeginning(String beginning) {
+        if (beginning.startsWith("/")) {
+            return because("begin with a slash");
+        }
+        String fault = null;
+        for (int from = 0, end; fault == null && (end = beginning.indexOf('/', from)) >= 0; from = end + 1) {
+            fault = faultOfSegment(beginning.substring(from, end));
+        }
+        return fault;
+    }
+
+    private static @Nullable String faultOfSegment(String segment) {
+        if (segment.isEmpty()) {
+            return because("have two slashes in a row");
+        }
+        return segment.equals(".") || segment.equals("..") ? because("have the segment '" + segment + "'") : null;
+    }
+
+    private static String because(String fault) {
+        return fault + ", since clients and proxies rewrite such paths";
+    }
+}

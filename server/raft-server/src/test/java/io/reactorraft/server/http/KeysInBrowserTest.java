@@ -1,0 +1,240 @@
+package io.reactorraft.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.server.access.SecurityFiles;
+import io.reactorraft.server.api.Problem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+
+/** The keys of the page, as people use it. */
+class KeysInBrowserTest extends InBrowser {
+
+    private void click(String selector) {
+        browser.evaluate("document.querySelector('" + selector + "').click()");
+    }
+
+    private String value() {
+        return browser.evaluate("document.getElementById('value').value").asText();
+    }
+
+    private boolean isEditorOpen() {
+        return browser.evaluate("document.getElementById('editor').open").asBoolean();
+    }
+
+    /** With {@code -Draft.pictures=FOLDER}, pictures of the list and of the editor are written there. */
+    @ParameterizedTest
+    @ValueSource(ints = {375, 1280})
+    void keysAreFoldedAndAValueIsHiddenUntilItsKeyIsOpened(int width) throws IOException {
+        for (String key :
+                List.of("shop/db/password", "shop/db/url", "shop/feature-flags-of-the-new-checkout-page", "greeting")) {
+            http.put("/v1/kv/" + key, "hunter2");
+        }
+        browser.resize(width, 800);
+        browser.await("#key-list .key", "greeting");
+        assertThat(browser.text("#key-list a")).isEqualTo("greeting\nshop/");
+
+        click(".folder");
+        browser.await("#key-list .folder", "db/");
+        assertThat(browser.text("#key-list a")).isEqualTo("db/\nfeature-flags-of-the-new-checkout-page");
+        keepPicture("list", width);
+        click(".folder");
+        browser.await("#key-list .key", "password");
+        assertThat(browser.text("#folders a")).isEqualTo("All keys\nshop/\ndb/");
+        assertThat(browser.text("body") + value()).doesNotContain("hunter2");
+
+        openFirstKey();
+        assertThat(value()).isEqualTo("hunter2");
+        assertThat(browser.evaluate("location.hash").asText()).isEqualTo("#key=shop/db/password");
+        assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt())
+                .isLessThanOrEqualTo(width);
+        keepPicture("editor", width);
+    }
+
+    private void keepPicture(String name, int width) throws IOException {
+        String folder = System.getProperty("raft.pictures");
+        if (folder != null) {
+            browser.evaluate("document.getElementById('keys').scrollIntoView({block: 'center'})");
+            Files.write(Path.of(folder, name + "-" + width + ".png"), browser.picture());
+        }
+    }
+
+    @Test
+    void theAddressOfAKeyOpensItInItsFolder() {
+        http.put("/v1/kv/a/b%20%2B%26%23%25", "odd");
+        browser.await("#key-list .folder", "a/");
+        click(".folder");
+        browser.await("#key-list .key", "b +&#%");
+        String address = browser.evaluate("document.querySelector('.key').href").asText();
+
+        browser.open("about:blank");
+        browser.open(address);
+
+        browser.await("#about-value", "revision 1");
+        assertThat(value()).isEqualTo("odd");
+        browser.await("#key-list .key", "b +&#%");
+    }
+
+    @Test
+    void escapeDropsNoEdit() {
+        http.put("/v1/kv/a", "1");
+        browser.await("#key-list .key", "a");
+        openFirstKey();
+        browser.type("2");
+
+        for (int press = 0; press < 3; press++) {
+            browser.press("Escape");
+        }
+
+        browser.await("#editor-note", "Your change is not saved");
+        assertThat(isEditorOpen()).isTrue();
+        assertThat(value()).isEqualTo("12");
+        click("#close");
+        assertThat(isEditorOpen()).isFalse();
+        assertThat(http.get("/v1/kv/a").body()).isEqualTo("1");
+    }
+
+    @Test
+    void aListThatIsNotCurrentAndAWrongPrefixAreExplained() {
+        Disposable cutOff = Flux.interval(Duration.ofMillis(100))
+                .subscribe(tick -> http.watches.failAll(Problem.noLeader("cut off", null)));
+        try {
+            browser.await("#keys-old:not([hidden])", "these keys may be old");
+        } finally {
+            cutOff.dispose();
+        }
+
+        browser.tabTo("prefix");
+        browser.type("/config");
+        browser.await("#keys-note", "must not begin with a slash");
+    }
+
+    @Test
+    void keysAndValuesStayText() {
+        http.put("/v1/kv/%3Cimg%20src=x%20onerror=alert(1)%3E", "<script>alert(2)</script>");
+        browser.await("#key-list .key", MARKUP);
+        openFirstKey();
+        browser.await("#editor-title", MARKUP);
+        assertThat(value()).isEqualTo("<script>alert(2)</script>");
+        http.put("/v1/kv/a%E2%80%AEb", "1");
+        browser.await("#key-list .key", "aU+202Eb");
+        assertThat(browser.evaluate("document.querySelectorAll('img, script:not([src])').length")
+                        .asInt())
+                .isZero();
+    }
+
+    @Test
+    void aKeyThatExistsOrThatNoAddressCanNameIsNotMade() {
+        http.put("/v1/kv/a", "1");
+        browser.await("#key-list .key", "a");
+        browser.tabTo("new-key");
+        browser.press("Enter");
+        browser.tabTo("key");
+        browser.type("a");
+        browser.tabTo("save");
+        browser.press("Enter");
+        browser.await("#editor-note", "There is such a key already");
+        browser.tabTo("key");
+        browser.type("a/../b");
+        browser.tabTo("save");
+        browser.press("Enter");
+        browser.await("#editor-note", "No part of a key can be . or ..");
+        assertThat(http.get("/v1/kv/b").status()).isEqualTo(404);
+    }
+
+    @Test
+    void theKeyboardAloneMakesChangesAndDeletesAKey() {
+        browser.await("#keys-note", "There are no keys.");
+        browser.tabTo("new-key");
+        browser.press("Enter");
+        browser.tabTo("key");
+        browser.type("b c");
+        browser.tabTo("value");
+        browser.type("1");
+        browser.tabTo("save");
+        browser.press("Enter");
+        browser.await("#key-list .key", "b c");
+        assertThat(http.get("/v1/kv/b%20c").body()).isEqualTo("1");
+
+        openFirstKey();
+        browser.type("2\n");
+        browser.tabTo("save");
+        browser.press("Enter");
+        browser.await("#key-list .about", "revision 2");
+        assertThat(http.get("/v1/kv/b%20c").body()).isEqualTo("12\n");
+
+        openFirstKey();
+        browser.tabTo("delete");
+        browser.press("Enter");
+        browser.await("#delete", "Delete it for good");
+        assertThat(http.get("/v1/kv/b%20c").status()).isEqualTo(200);
+        browser.press("Enter");
+        browser.await("#keys-note", "There are no keys.");
+        assertThat(http.get("/v1/kv/b%20c").status()).isEqualTo(404);
+    }
+
+    /** With the cursor behind its value. */
+    private void openFirstKey() {
+        browser.evaluate("document.querySelector('#key-list .key').focus()");
+        browser.press("Enter");
+        browser.await("#editor[open] #about-value", "revision");
+        browser.evaluate("document.getElementById('value').setSelectionRange(1e6, 1e6)");
+    }
+
+    @Test
+    void aChangeOfSomebodyElseIsNotOverwritten() {
+        http.put("/v1/kv/a", "1\r\n2");
+        browser.await("#key-list .key", "a");
+        openFirstKey();
+        http.put("/v1/kv/a", "theirs");
+        browser.tabTo("save");
+        browser.press("Enter");
+        browser.await("#editor-note", "Somebody else changed this key meanwhile");
+        assertThat(http.get("/v1/kv/a").body()).isEqualTo("theirs");
+    }
+
+    @Test
+    void lineEndsOfAValueStay() {
+        http.put("/v1/kv/a", "1\r\n2");
+        browser.await("#key-list .key", "a");
+        openFirstKey();
+        browser.type("\n3");
+        browser.tabTo("save");
+        browser.press("Enter");
+        browser.await("#key-list .about", "revision 2");
+        assertThat(http.get("/v1/kv/a").body()).isEqualTo("1\r\n2\r\n3");
+    }
+
+    @Test
+    void asksForATokenAndSaysWhatItDoesNotAllow(@TempDir Path directory) throws IOException {
+        Path tokens = Files.writeString(directory.resolve("tokens"), "reads read\nwrites write\n");
+        SecurityFiles security = new SecurityFiles(null, null, tokens, Set.of());
+        try (HttpFixture guarded = new HttpFixture(security).running()) {
+            guarded.put("/v1/kv/a", "1", "Authorization", "Bearer writes");
+            browser.open("http://" + guarded.api.address() + "/");
+            browser.await("#access:not([hidden]) label", "This server asks for a token");
+            browser.type("unknown");
+            browser.press("Enter");
+            browser.await("#access-note", "The server refused that token.");
+            browser.type("reads");
+            browser.press("Enter");
+            browser.await("#verdict", "n1 leads");
+            browser.await("#key-list .key", "a");
+            openFirstKey();
+            browser.tabTo("save");
+            browser.press("Enter");
+            browser.await("#editor-note", "Not changed: ");
+            browser.open("about:blank");
+        }
+    }
+}
