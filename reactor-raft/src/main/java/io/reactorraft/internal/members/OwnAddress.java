@@ -71,7 +71,8 @@ final class OwnAddress {
         }
         Member self = MemberProtos.toProto(node.settings().self());
         boolean isNoted = known.getAddressesList().equals(self.getAddressesList());
-        agreed = knowsTheLatest && (isNoted || refusals.get() >= MAX_REFUSALS);
+        boolean isFinal = !directory.roster().isUnderWay(); // a change that fails takes its addresses back
+        agreed = knowsTheLatest && ((isNoted && isFinal) || refusals.get() >= MAX_REFUSALS);
         if (!agreed && (isLost || !isNoted) && question.isDisposed()) {
             MemberRequest request = MemberRequest.newBuilder()
                     .setKind(MemberRequest.Kind.JOIN)

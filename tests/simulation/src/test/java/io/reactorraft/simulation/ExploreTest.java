@@ -34,6 +34,14 @@ class ExploreTest {
         assertHolds(FaultMode.PHASED, sample(40), Layer.MEMBERS);
     }
 
+    /** A change notes a member's new address, fails, and takes the address back. The member then has to ask again. */
+    @Test
+    void anAddressThatAFailedChangeTakesBackIsNotedAgain() {
+        assertThat(run("replay", "--mode", "uniform", "--seed", "964000581", "--layer", "members"))
+                .isZero();
+        assertThat(lines()).anyMatch(line -> line.endsWith("n2 moves to host2-1:7000"));
+    }
+
     /** The share of these seeds that {@code campaign.percent} asks for. Fewer than 20 seeds would miss the rare faults. */
     private static SeedRange sample(int seeds) {
         return new SeedRange(1, Campaigns.share(seeds, 20));
