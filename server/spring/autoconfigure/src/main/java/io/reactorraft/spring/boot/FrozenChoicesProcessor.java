@@ -23,13 +23,14 @@ final class FrozenChoicesProcessor implements BeanFactoryInitializationAotProces
                         "addRaftChoices",
                         method -> method.addParameter(DefaultListableBeanFactory.class, "beans")
                                 .addStatement(
-                                        "beans.registerSingleton($S, new $T($L, $S, $L, $L))",
+                                        "beans.registerSingleton($S, new $T($L, $S, $L, $L, $S))",
                                         "raftFrozenChoices",
                                         FrozenChoices.class,
                                         built.isEnabled,
                                         built.form.name(),
                                         built.remembersJobs,
-                                        built.hasBundle))
+                                        built.hasBundle,
+                                        built.keptLocks))
                 .toMethodReference());
     }
 }

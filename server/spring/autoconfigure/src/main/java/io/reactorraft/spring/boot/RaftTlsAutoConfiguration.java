@@ -7,10 +7,14 @@ import io.reactorraft.spring.boot.internal.form.BundleManagers;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.OnForm;
 import io.reactorraft.spring.boot.internal.form.OnRaftEnabled;
+import io.reactorraft.spring.boot.internal.host.FallbackBean;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.RuntimeBeanReference;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -19,7 +23,6 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
@@ -46,15 +49,29 @@ public class RaftTlsAutoConfiguration {
                 .withTlsManagers(BundleManagers.ofMember(bundles, name)));
     }
 
-    /** Made when a node asks for it: a node in memory, for a test, does not. */
+    /**
+     * Looks for the configuration once all beans are defined, since it may come from a later auto-configuration, and may have TLS. The
+     * transport is made when a node asks for it: a node in memory, for a test, does not.
+     */
     @Bean
-    @Lazy
     @Conditional(OnForm.Fixed.class)
-    @ConditionalOnBean(RSocketTransportConfig.class)
     @ConditionalOnProperty(name = BUNDLE, havingValue = "false", matchIfMissing = true)
-    @ConditionalOnMissingBean(Transport.class)
-    RSocketTransport configuredRaftTransport(RSocketTransportConfig config) {
-        return new RSocketTransport(config);
+    static BeanDefinitionRegistryPostProcessor raftTransportIfConfigured() {
+        return registry -> {
+            if (registry instanceof ListableBeanFactory beans
+                    && !FallbackBean.namesOf(RSocketTransportConfig.class, beans)
+                            .isEmpty()
+                    && FallbackBean.namesOf(Transport.class, beans).isEmpty()) {
+                RootBeanDefinition transport = new RootBeanDefinition(RSocketTransport.class);
+                transport
+                        .getConstructorArgumentValues()
+                        .addIndexedArgumentValue(0, new RuntimeBeanReference(RSocketTransportConfig.class));
+                transport.setRole(RootBeanDefinition.ROLE_SUPPORT);
+                transport.setLazyInit(true);
+                transport.setDestroyMethodName("close");
+                registry.registerBeanDefinition("configuredRaftTransport", transport);
+            }
+        };
     }
 
     /** With discovery, each membership has a transport of its own. A group of one has none. */

@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.spring.boot.internal.web.GuardedHandlers;
 import io.reactorraft.spring.boot.internal.web.RefusalAdvice;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
@@ -15,7 +16,7 @@ class WebBeans {
     }
 
     @Bean
-    RefusalAdvice raftRefusalAdvice() {
-        return new RefusalAdvice();
+    static BeanDefinitionRegistryPostProcessor raftRefusalAdviceIfNeeded() {
+        return RefusalAdvice.definedIfNeeded();
     }
 }

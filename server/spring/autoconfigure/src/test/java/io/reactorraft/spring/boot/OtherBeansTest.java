@@ -3,6 +3,8 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftConfig;
+import io.reactorraft.rsocket.RSocketTransport;
+import io.reactorraft.rsocket.RSocketTransportConfig;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.integration.GroupLockRegistry;
 import io.reactorraft.spring.boot.internal.integration.IntegrationProperties;
@@ -13,6 +15,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -109,6 +113,27 @@ class OtherBeansTest {
         assertThat(log).contains("LastDefaults#ownConfig is left out");
     }
 
+    @AutoConfigureOrder(Integer.MAX_VALUE)
+    static class LastTransport {
+        @Bean
+        RSocketTransportConfig ownTransportConfig() {
+            return RSocketTransportConfig.defaults();
+        }
+
+        @Bean(autowireCandidate = false)
+        RaftLeadership ofAnotherGroup() {
+            return new SettableLeadership();
+        }
+    }
+
+    @Test
+    void aLaterConfigurationOfTheTransportCountsAndASecondaryBeanReplacesNothing() {
+        application(RaftTlsAutoConfiguration.class, LastTransport.class)
+                .run(context -> assertThat(context)
+                        .hasSingleBean(RSocketTransport.class)
+                        .hasBean("raftLeadership"));
+    }
+
     private final class Listener implements ApplicationListener<OnGrantedEvent> {
         @Override
         public void onApplicationEvent(OnGrantedEvent event) {
@@ -120,8 +145,9 @@ class OtherBeansTest {
         return application().withBean(Listener.class, Listener::new);
     }
 
-    @Test
-    void withRolesOnlyTheEndpointsOfTheGroupsRoleHearOfTheGroup(CapturedOutput log) {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "false"})
+    void withRolesOnlyTheEndpointsOfTheGroupsRoleHearOfTheGroup(String property, CapturedOutput log) {
         SmartLifecycleRoleController controller = new SmartLifecycleRoleController(List.of(), List.of()) {
             @Override
             public void startLifecyclesInRole(String role) {
@@ -129,15 +155,15 @@ class OtherBeansTest {
             }
         };
         listening()
-                .withPropertyValues(WITH_A_ROLE)
+                .withPropertyValues(WITH_A_ROLE, IntegrationProperties.GROUP_EVENTS + "=" + property)
                 .withBean(SmartLifecycleRoleController.class, () -> controller)
                 .run(context -> Soon.until(
                         "both are granted",
                         () -> heard.containsAll(List.of("feed", "endpoints of feed", "endpoints of default"))));
 
         assertThat(heard).doesNotContain("default");
-        assertThat(log)
-                .contains("hear the roles [feed], and not the group's leadership", IntegrationProperties.GROUP_EVENTS);
+        assertThat(log.getAll().contains("hear the roles [feed], and not the group's leadership"))
+                .isEqualTo(property.isEmpty());
     }
 
     @Test
@@ -156,6 +182,15 @@ class OtherBeansTest {
                 .run(context -> Soon.until("the group is heard", () -> heard.contains("default")));
 
         assertThat(log).contains("hear two elections", "the bean 'other'");
+    }
+
+    @Test
+    void rolesBesideAnotherElectionAreWarnedOf(CapturedOutput log) {
+        listening()
+                .withPropertyValues(WITH_A_ROLE, IntegrationProperties.GROUP_EVENTS + "=false")
+                .run(context -> context.publishEvent(new OnGrantedEvent(this, () -> true, "kubernetes")));
+
+        assertThat(log).contains("hear two elections: that of the roles [feed]");
     }
 
     @Test
@@ -182,7 +217,12 @@ class OtherBeansTest {
         application()
                 .withPropertyValues(WITH_A_ROLE)
                 .withBean("applicationEventMulticaster", SimpleApplicationEventMulticaster.class, () -> multicaster)
-                .withInitializer(context -> context.addApplicationListener(listener))
+                .withInitializer(context -> {
+                    context.addApplicationListener(event -> {
+                        throw new IllegalStateException("the first listener fails on purpose");
+                    });
+                    context.addApplicationListener(listener);
+                })
                 .run(context -> {
                     Soon.until("it leads", () -> heard.containsAll(List.of("OnGrantedEvent", "LeadershipGranted")));
                     context.publishEvent("an event of the application");

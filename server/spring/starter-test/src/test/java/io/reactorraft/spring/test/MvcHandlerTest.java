@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.WebApplicationContext;
@@ -25,6 +27,7 @@ import org.springframework.web.servlet.config.annotation.EnableWebMvc;
 class MvcHandlerTest {
     @Configuration(proxyBeanMethods = false)
     @EnableWebMvc
+    @Import(Lenient.class)
     @RestController
     static class Imports {
         @LeaderOnly
@@ -32,6 +35,16 @@ class MvcHandlerTest {
         String add() {
             return "done";
         }
+    }
+
+    @LeaderOnly
+    @RestController
+    static class Lenient {
+        @PostMapping("/lenient")
+        public void run() {}
+
+        @ExceptionHandler
+        public void ignore(Exception failure) {}
     }
 
     @Test
@@ -48,6 +61,8 @@ class MvcHandlerTest {
                         header().string("Retry-After", "1"),
                         content().contentType("application/problem+json"),
                         content().json("{'applied':'no','leader':'n2'}"));
+        mvc.perform(post("/lenient"))
+                .andExpectAll(status().isServiceUnavailable(), header().string("Retry-After", "1"));
         assertThat(context.getBean(Imports.class).add()).isNull();
     }
 }

@@ -6,6 +6,7 @@ import com.zaxxer.hikari.util.PropertyElf;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,7 @@ final class UnpooledHikari extends AbstractDataSource {
     /** Asks for the credentials each time, since they may be rotated. */
     @Override
     public Connection getConnection() throws SQLException {
+        limitLogin();
         String user = pool.getUsername();
         return user == null ? prepared(driver.getConnection()) : getConnection(user, pool.getPassword());
     }
@@ -87,6 +89,17 @@ final class UnpooledHikari extends AbstractDataSource {
     @Override
     public Connection getConnection(String user, String password) throws SQLException {
         return prepared(driver.getConnection(user, password));
+    }
+
+    /** The pool does the same when it starts, which may be never. Without a limit, a silent server keeps a thread for each attempt. */
+    private void limitLogin() throws SQLException {
+        try {
+            if (driver.getLoginTimeout() == 0) {
+                driver.setLoginTimeout((int) Math.max(1, pool.getConnectionTimeout() / 1_000));
+            }
+        } catch (SQLFeatureNotSupportedException | UnsupportedOperationException noSuchSetting) {
+            // The store bounds its threads all the same.
+        }
     }
 
     /** These settings decide in which schema the table is. */

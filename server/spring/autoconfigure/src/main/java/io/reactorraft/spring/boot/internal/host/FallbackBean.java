@@ -2,8 +2,11 @@ package io.reactorraft.spring.boot.internal.host;
 
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -30,6 +33,18 @@ public record FallbackBean(
     /** The names of the beans of this type, also in parent contexts. Makes no bean. */
     public static List<String> namesOf(Class<?> type, ListableBeanFactory beans) {
         return List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false));
+    }
+
+    /** False for a bean that only an injection point with its qualifier gets. Such a bean stands beside a default, as in Spring Boot. */
+    public static boolean isCandidate(String name, ConfigurableListableBeanFactory beans) {
+        if (!beans.containsBeanDefinition(name)) {
+            return true;
+        }
+        BeanWrapper definition =
+                new BeanWrapperImpl(beans.getBeanDefinition(name)); // Spring 6.1 lacks the second property
+        return Stream.of("autowireCandidate", "defaultCandidate")
+                .noneMatch(flag ->
+                        definition.isReadableProperty(flag) && Boolean.FALSE.equals(definition.getPropertyValue(flag)));
     }
 
     @Override

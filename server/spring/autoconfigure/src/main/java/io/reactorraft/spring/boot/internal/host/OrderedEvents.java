@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
@@ -27,6 +29,7 @@ import org.springframework.util.function.SingletonSupplier;
  * <p>Spring offers the listeners and the executor to subclasses alone, hence the reflection. Thread-safe.
  */
 public final class OrderedEvents implements ApplicationEventPublisher {
+    private static final Logger LOG = LoggerFactory.getLogger(OrderedEvents.class);
     private static final String MULTICASTER = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
     private static final Method EXECUTOR = method("getTaskExecutor");
     private static final Method LISTENERS =
@@ -58,10 +61,19 @@ public final class OrderedEvents implements ApplicationEventPublisher {
                 published instanceof ApplicationEvent own ? own : new PayloadApplicationEvent<>(context, published);
         for (ApplicationEventMulticaster each : multicasters.get()) {
             if (hasExecutor(each)) {
-                listeners(each, event).forEach(listener -> ReflectionUtils.invokeMethod(INVOKE, each, listener, event));
+                listeners(each, event).forEach(listener -> call(each, listener, event));
             } else {
                 each.multicastEvent(event);
             }
+        }
+    }
+
+    /** As on the executor, a listener that fails keeps the event from no other listener. The next one may have to stop endpoints. */
+    private static void call(ApplicationEventMulticaster multicaster, Object listener, ApplicationEvent event) {
+        try {
+            ReflectionUtils.invokeMethod(INVOKE, multicaster, listener, event);
+        } catch (Throwable failed) {
+            LOG.error("A listener failed on {}", event, failed);
         }
     }
 

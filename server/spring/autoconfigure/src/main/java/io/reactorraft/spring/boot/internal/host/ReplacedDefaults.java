@@ -58,7 +58,7 @@ public final class ReplacedDefaults implements BeanDefinitionRegistryPostProcess
 
     private static void settle(Class<?> type, ConfigurableListableBeanFactory beans, BeanDefinitionRegistry registry) {
         List<String> all = Stream.of(beans.getBeanNamesForType(type, true, false))
-                .filter(registry::containsBeanDefinition)
+                .filter(name -> registry.containsBeanDefinition(name) && FallbackBean.isCandidate(name, beans))
                 .toList();
         List<String> defaults = all.stream()
                 .filter(name -> isDefault(registry.getBeanDefinition(name)))
@@ -89,7 +89,7 @@ public final class ReplacedDefaults implements BeanDefinitionRegistryPostProcess
     }
 
     private static boolean isOfTheStarter(BeanDefinition bean) {
-        return methodOfTheStarter(bean) != null;
+        return methodOfTheStarter(bean) != null || bean.getRole() != BeanDefinition.ROLE_APPLICATION;
     }
 
     private static boolean isDefault(BeanDefinition bean) {

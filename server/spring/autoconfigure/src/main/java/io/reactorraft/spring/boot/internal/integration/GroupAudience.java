@@ -10,7 +10,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
@@ -27,8 +26,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
  * <p>An application with roles has named its elections, so only the endpoints whose role is the group's id hear of the group. Beside an
  * election of another library, nothing tells which one the listeners are meant for: they hear both, and the log warns. Thread-safe.
  */
-public final class GroupAudience
-        implements ApplicationEventPublisher, ApplicationListener<AbstractLeaderEvent>, SmartInitializingSingleton {
+public final class GroupAudience implements ApplicationListener<AbstractLeaderEvent>, SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAudience.class);
 
     private final ApplicationContext context;
@@ -37,6 +35,7 @@ public final class GroupAudience
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     private volatile List<SmartLifecycleRoleController> endpoints = List.of();
+    private volatile List<String> roles = List.of(); // those for which somebody campaigns
 
     public GroupAudience(ApplicationContext context, IntegrationProperties properties) {
         this.context = context;
@@ -48,40 +47,40 @@ public final class GroupAudience
     public void afterSingletonsInstantiated() {
         endpoints = context.getBeanProvider(SmartLifecycleRoleController.class).stream()
                 .toList();
+        if (context.getBeanNamesForType(RoleLeaderships.class, true, false).length > 0) {
+            roles = properties.roles();
+        } else if (!properties.roles().isEmpty()) {
+            LOG.warn(
+                    "Nobody gets the roles {}, since the group lacks the coordination. Set reactor-raft.jobs.memory=true",
+                    properties.roles());
+        }
     }
 
-    /** Takes the events of the group. */
-    @Override
-    public void publishEvent(Object event) {
-        AbstractLeaderEvent ofGroup = (AbstractLeaderEvent) event;
+    /** Takes an event of the group. The endpoints always hear it, unless a role of the application has the same name. */
+    void publish(AbstractLeaderEvent ofGroup) {
         if (reachesListeners()) {
-            listeners.publishEvent(event);
-        } else if (properties.groupEvents() == null && !properties.roles().contains(ofGroup.getRole())) {
+            listeners.publishEvent(ofGroup);
+        } else if (!roles.contains(ofGroup.getRole())) {
             endpoints.forEach(controller -> controller.onApplicationEvent(ofGroup));
         }
     }
 
     private boolean reachesListeners() {
-        return Objects.requireNonNullElse(
-                properties.groupEvents(), properties.roles().isEmpty());
+        return Objects.requireNonNullElse(properties.groupEvents(), roles.isEmpty());
     }
 
     /** Says at the start what the application should decide. */
     void warnOfDoubts(Context group) {
-        if (properties.groupEvents() != null) {
-            return;
-        }
-        if (reachesListeners()) {
-            Stream.of(LockRegistryLeaderInitiator.class, Candidate.class)
-                    .flatMap(type -> Stream.of(context.getBeanNamesForType(type, true, false)))
-                    .findFirst()
-                    .ifPresent(name -> warnOfSecondElection("the bean '" + name + "'"));
-        } else if (hasListenersOfElections(group)) {
+        Stream.of(LockRegistryLeaderInitiator.class, Candidate.class)
+                .flatMap(type -> Stream.of(context.getBeanNamesForType(type, true, false)))
+                .findFirst()
+                .ifPresent(name -> warnOfSecondElection("the bean '" + name + "'"));
+        if (properties.groupEvents() == null && !roles.isEmpty() && hasListenersOfElections(group)) {
             LOG.warn(
                     "The listeners of OnGrantedEvent and OnRevokedEvent hear the roles {}, and not the group's leadership, which is the role"
                             + " '{}'. If that is right, set {}=false. If a listener waits for that role, set the property to true, and let"
                             + " each listener ask for the event's role",
-                    properties.roles(),
+                    roles,
                     group.getRole(),
                     IntegrationProperties.GROUP_EVENTS);
         }
@@ -101,20 +100,25 @@ public final class GroupAudience
     /** Another library may run an election without any bean that shows it. */
     @Override
     public void onApplicationEvent(AbstractLeaderEvent event) {
-        if (properties.groupEvents() == null
-                && reachesListeners()
-                && !(event.getSource() instanceof IntegrationEvents)) {
+        if (!(event.getSource() instanceof IntegrationEvents || event.getSource() instanceof RoleLeadership)) {
             warnOfSecondElection("the role '" + event.getRole() + "'");
         }
     }
 
+    /** With the property set to true, the application has said that its listeners ask for the role. */
     private void warnOfSecondElection(String other) {
-        if (!hasWarned.getAndSet(true)) {
+        boolean hearsOurs = reachesListeners() || !roles.isEmpty();
+        if (hearsOurs && !Boolean.TRUE.equals(properties.groupEvents()) && !hasWarned.getAndSet(true)) {
             LOG.warn(
-                    "The listeners of OnGrantedEvent and OnRevokedEvent hear two elections: that of the Raft group, and that of {}. Unless"
-                            + " each listener asks for the event's role, two instances do the leader's work. Set {}=false to keep the"
-                            + " group's events from them, or true to keep both",
+                    "The listeners of OnGrantedEvent and OnRevokedEvent hear two elections: that of {}, and that of {}. Unless each"
+                            + " listener asks for the event's role, two instances do the leader's work. {}. If each listener asks, set"
+                            + " {}=true",
+                    roles.isEmpty() ? "the Raft group" : "the roles " + roles,
                     other,
+                    roles.isEmpty()
+                            ? "Set " + IntegrationProperties.GROUP_EVENTS
+                                    + "=false to keep the group's events from the listeners"
+                            : "Remove one of the elections",
                     IntegrationProperties.GROUP_EVENTS);
         }
     }

@@ -31,7 +31,8 @@ public final class GroupLockRegistry implements LockRegistry {
                 name,
                 GroupLockRegistry.class,
                 LockRegistry.class,
-                beans -> FallbackBean.namesOf(LockRegistry.class, beans).isEmpty(),
+                beans -> FallbackBean.namesOf(LockRegistry.class, beans).stream()
+                        .noneMatch(own -> FallbackBean.isCandidate(own, beans)),
                 keep);
     }
 

@@ -50,9 +50,9 @@ public final class IntegrationEvents implements ApplicationEventPublisher {
             events.warnOfDoubts(context);
         }
         if (event instanceof LeadershipGranted) {
-            events.publishEvent(new OnGrantedEvent(this, context, role));
+            events.publish(new OnGrantedEvent(this, context, role));
         } else if (event instanceof LeadershipRevoked) {
-            events.publishEvent(new OnRevokedEvent(this, context, role));
+            events.publish(new OnRevokedEvent(this, context, role));
         }
     }
 }

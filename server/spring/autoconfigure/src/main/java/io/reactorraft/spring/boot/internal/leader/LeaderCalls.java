@@ -103,6 +103,11 @@ public final class LeaderCalls {
         return refusing.asMono();
     }
 
+    /** False during a handover, and from a stop on. */
+    public synchronized boolean takesCalls() {
+        return refusals == 0;
+    }
+
     /** Whether calls are taken: now, then at each change. Signals under this object's monitor. */
     public Flux<Boolean> taking() {
         return taking.asFlux();

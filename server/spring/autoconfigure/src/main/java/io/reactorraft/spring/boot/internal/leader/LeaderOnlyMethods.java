@@ -46,6 +46,9 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
     private static final String COROUTINES_BRIDGE = "kotlinx.coroutines.reactor.MonoKt";
     private static final String FLOW = "kotlinx.coroutines.flow.Flow";
 
+    /** Such a method answers for a failure, on whichever instance. */
+    private static final String EXCEPTION_HANDLER = "org.springframework.web.bind.annotation.ExceptionHandler";
+
     /** The listeners of Kafka, RabbitMQ and JMS have the first of these, too. */
     private static final List<String> HANDLER_ANNOTATIONS = List.of(
             "org.springframework.messaging.handler.annotation.MessageMapping",
@@ -69,7 +72,7 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                 && known.computeIfAbsent(type, LeaderOnlyMethods::search);
     }
 
-    static Set<Method> markedIn(Class<?> type) {
+    public static Set<Method> markedIn(Class<?> type) {
         return AnnotationUtils.isCandidateClass(type, LeaderOnly.class)
                 ? new HashSet<>(MethodIntrospector.selectMethods(
                         type, (ReflectionUtils.MethodFilter) method -> isMarked(method, type)))
@@ -137,6 +140,8 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                         && !ReflectionUtils.isObjectMethod(method)
                         && !isCalledByTheContainer(method, type)
                         && !isHelper(method)
+                        && !MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
+                                .isPresent(EXCEPTION_HANDLER)
                         && AnnotatedElementUtils.hasAnnotation(type, LeaderOnly.class));
     }
 

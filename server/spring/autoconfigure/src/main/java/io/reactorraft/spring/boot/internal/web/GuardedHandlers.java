@@ -27,6 +27,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.ErrorResponseException;
 import org.springframework.web.method.HandlerMethod;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -66,7 +67,6 @@ public final class GuardedHandlers implements BeanPostProcessor, DisposableBean 
         return LeaderOnlyMethods.annotationOf(AopUtils.getMostSpecificMethod(called, type), type);
     }
 
-    /** In a class that is marked as a whole, the dispatcher's calls of exception handlers and binders are guarded, too. */
     private Object proxy(String beanName, Class<?> shown, Class<?> type) {
         SimpleBeanTargetSource target = new SimpleBeanTargetSource(); // a controller may have the scope of a request
         target.setTargetBeanName(beanName);
@@ -94,10 +94,23 @@ public final class GuardedHandlers implements BeanPostProcessor, DisposableBean 
         }
         LeaderOnly marked = annotationOf(method, type);
         if (marked == null) {
-            return MethodInvocation::proceed;
+            return GuardedHandlers::unlessItSwallowsARefusal;
         }
         String name = guards().nameOf(marked.value());
         return new HandlerGuard(AopUtils.getMostSpecificMethod(method, type), name, guards(), leaderOf(name));
+    }
+
+    /** A controller's own handler for all exceptions goes before any advice, and may answer 200. So a refusal passes it by. */
+    private static @Nullable Object unlessItSwallowsARefusal(MethodInvocation call) throws Throwable {
+        Object[] arguments = call.getArguments();
+        for (int i = 0; i < arguments.length; i++) {
+            if (arguments[i] instanceof LeadershipRequired refusal
+                    && !ErrorResponseException.class.isAssignableFrom(
+                            call.getMethod().getParameterTypes()[i])) {
+                throw refusal;
+            }
+        }
+        return call.proceed();
     }
 
     private LeaderGuards guards() {

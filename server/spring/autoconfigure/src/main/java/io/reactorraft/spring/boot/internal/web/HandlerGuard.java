@@ -31,7 +31,8 @@ final class HandlerGuard implements MethodInterceptor {
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-        if (!guards.holds(name)) { // the guard of an @Async method decides on another thread, after the answer
+        // Asked first, since the guard of an @Async method decides on another thread, after the answer.
+        if (!guards.holds(name) || !guards.of(name).calls().takesCalls()) {
             guards.called(method, false);
             throw LeadershipRequired.notRun(name, leader.get());
         }

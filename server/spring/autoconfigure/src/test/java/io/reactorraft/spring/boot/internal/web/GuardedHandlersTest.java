@@ -23,27 +23,32 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.messaging.handler.annotation.MessageMapping;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.test.web.reactive.server.WebTestClient;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
+import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.reactive.config.EnableWebFlux;
 import org.springframework.web.reactive.result.method.annotation.RequestMappingHandlerMapping;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 /** Guarded handlers of WebFlux. The test starter has the test for MVC. */
 @ExtendWith(OutputCaptureExtension.class)
 class GuardedHandlersTest {
     private static final List<String> PATHS =
-            List.of("/void", "/text", "/future", "/mono", "/flux", "/object", "/whole", "/suspending");
+            List.of("/void", "/text", "/future", "/mono", "/flux", "/object", "/whole", "/async", "/suspending");
 
     private final SettableLeadership leadership = new SettableLeadership();
 
     @Configuration(proxyBeanMethods = false)
     @EnableWebFlux
+    @EnableAsync
     @RestControllerAdvice
     static class Web {
         @ExceptionHandler
@@ -106,12 +111,27 @@ class GuardedHandlersTest {
         void named() {}
     }
 
-    /** Its exception handler is guarded too, and must not turn the refusal into an empty answer. */
+    /** Its exception handler must not turn the refusal into an empty answer. */
     @LeaderOnly
     @RestController
     static class WholeClass {
+        private final SettableLeadership leadership;
+
+        WholeClass(SettableLeadership leadership) {
+            this.leadership = leadership;
+        }
+
         @PostMapping("/whole")
         public void run() {}
+
+        @PostMapping("/whole/lost")
+        public Mono<Void> lost() {
+            return Mono.<Void>never().doOnRequest(any -> leadership.follow(4));
+        }
+
+        @Async
+        @PostMapping("/async")
+        public void runLater() {}
 
         @ExceptionHandler
         public void ignore(Exception failure) {}
@@ -183,6 +203,8 @@ class GuardedHandlersTest {
                     .isEqualTo(504)
                     .expectBody()
                     .json("{'applied':'unknown','leader':'n2'}");
+            leadership.lead(3);
+            post(context, "/whole/lost").expectStatus().isEqualTo(504);
             leadership.end();
         });
     }
@@ -196,8 +218,27 @@ class GuardedHandlersTest {
                     .drainGroupCalls(Mono.never(), Soon.LIMIT)
                     .block(Soon.LIMIT);
 
-            // A Flux fails before its first item, and so before the answer has begun.
             PATHS.forEach(path -> expectRefusal(context, path, "n1"));
+            leadership.end();
+        });
+    }
+
+    @Test
+    void aLossBetweenTheCallAndTheSubscriptionIsRefused() {
+        leadership.lead(1);
+        application().run(context -> {
+            Imports ofTheDispatcher =
+                    context.getBean(RequestMappingHandlerMapping.class).getHandlerMethods().values().stream()
+                            .map(HandlerMethod::getBean)
+                            .filter(Imports.class::isInstance)
+                            .map(Imports.class::cast)
+                            .findFirst()
+                            .orElseThrow();
+            Mono<Void> answer = ofTheDispatcher.mono();
+
+            leadership.follow(2);
+
+            StepVerifier.create(answer).expectError(LeadershipRequired.class).verify(Soon.LIMIT);
             leadership.end();
         });
     }
@@ -211,6 +252,8 @@ class GuardedHandlersTest {
         application()
                 .withBean("named", NamedLeaderships.class, () -> name -> another, bean -> bean.setPrimary(true))
                 .run(context -> {
+                    expectRefusal(context, "/named", "n3");
+                    Mockito.when(another.isHeld()).thenReturn(true); // and is lost before the guard holds it
                     expectRefusal(context, "/named", "n3");
                     leadership.end();
                 });
@@ -226,7 +269,7 @@ class GuardedHandlersTest {
     void aHandlerOfAnotherKindIsWarnedOf(CapturedOutput log) {
         TestMember.application()
                 .withBean(Messages.class)
-                .run(context -> assertThat(context).hasNotFailed());
+                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(RefusalAdvice.class));
 
         assertThat(log).contains("Messages.receive() does nothing, and its caller takes that for success");
     }
