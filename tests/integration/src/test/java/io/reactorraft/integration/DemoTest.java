@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.client.RaftClient;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -13,11 +14,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("campaign")
+@FullCampaign
 class DemoTest {
 
     private static final Duration SOON = Duration.ofMinutes(2);

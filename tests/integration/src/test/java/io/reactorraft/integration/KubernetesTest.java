@@ -103,6 +103,7 @@ class KubernetesTest {
 
     /** With a member down, and with an image that does not start. */
     @Test
+    @FullCampaign
     void anUpdateByTheCommandsOfThePageNeverStopsWrites() throws IOException {
         startThree();
         Path programs = Files.createDirectories(directory.resolve("bin"));

@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,12 +17,11 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows {@code server/docs/operating/cluster.md} from its first command to its last, with real processes. */
-@Tag("campaign")
+@FullCampaign
 class OperationsPageTest {
 
     private static final Path PAGE = Path.of("../../server/docs/operating/cluster.md");

@@ -70,6 +70,7 @@ class TwoHistoriesTest {
     }
 
     @Test
+    @FullCampaign
     void theOthersReturnAfterAForcedNewCluster() throws IOException {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             write(cluster, "n1", "a");
