@@ -1,24 +1,33 @@
 package io.reactorraft.internal.discovery;
 
 /**
- * Whether the last group that this instance asked could not reach it, as with a laptop or a process behind a firewall. A group that such an
- * instance begins would keep all others out.
+ * Whether this instance and the others probably cannot reach each other, as with a laptop or a process behind a firewall. A group that such
+ * an instance begins would keep all others out.
  *
  * <p><b>Threads.</b> Any.
  */
 final class Reachability {
-    private volatile boolean wasRefused;
+    private volatile boolean isInDoubt;
+    private volatile boolean wasAdmitted;
 
     void refusedAsUnreachable() {
-        wasRefused = true;
+        isInDoubt = true;
+    }
+
+    /** A living group does not answer. For a former member, that is more likely a fault that passes. */
+    void groupIsOutOfReach() {
+        if (!wasAdmitted) {
+            isInDoubt = true;
+        }
     }
 
     /** This instance has caught up in a group. */
     void admitted() {
-        wasRefused = false;
+        wasAdmitted = true;
+        isInDoubt = false;
     }
 
     boolean isInDoubt() {
-        return wasRefused;
+        return isInDoubt;
     }
 }

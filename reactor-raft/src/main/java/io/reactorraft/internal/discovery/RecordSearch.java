@@ -28,7 +28,7 @@ final class RecordSearch {
     /** After the lease, an instance leaves the takeover to a living member or a newer state for so long. They may hang, or lack the store. */
     static final Duration LONGEST_YIELD = Duration.ofSeconds(15);
 
-    /** After the lease, an instance that the group could not reach leaves the takeover to others for so long. A pod needs time to start. */
+    /** After the lease, an instance that was out of touch with the group leaves the takeover to others for so long. A pod needs time to start. */
     static final Duration UNREACHABLE_YIELD = Duration.ofMinutes(2);
 
     /** An answer counts for so long, since a survivor closes its port between two memberships. */
@@ -146,8 +146,9 @@ final class RecordSearch {
         if (yieldsAsUnreachable(seen)) {
             records.readiness().signOfGroup();
             waits(
-                    "The last group could not reach this instance at "
-                            + records.listing().address() + ". So for " + UNREACHABLE_YIELD.toSeconds()
+                    "The last group and this instance, at "
+                            + records.listing().address() + ", could not reach each other. So for "
+                            + UNREACHABLE_YIELD.toSeconds()
                             + " s after the lease it leaves the next group to others.",
                     List.of());
             return Mono.empty();
@@ -239,6 +240,9 @@ final class RecordSearch {
         }
         renewalsSeen = !isFresh(seen) ? 0 : renewalsSeen + (seen.version() == lastVersion ? 0 : 1);
         lastVersion = seen.version();
+        if (renewalsSeen >= 2 * RENEWALS_UNTIL_WARNING && answers.stream().allMatch(each -> each.note() == null)) {
+            records.reachability().groupIsOutOfReach();
+        }
         if (renewalsSeen >= RENEWALS_UNTIL_WARNING) {
             records.reports()
                     .waits(

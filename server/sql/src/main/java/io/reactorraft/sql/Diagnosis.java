@@ -65,7 +65,7 @@ final class Diagnosis {
         return new SchemaException(
                 "The table reactor_raft lacks its primary key, and has several rows for the record " + name + " of "
                         + group
-                        + ". Stop all instances, and delete all of these rows but the one with the highest version.",
+                        + ". Stop all instances, and delete all of these rows but one of those with the highest version.",
                 ADD_KEY,
                 null);
     }

@@ -37,6 +37,9 @@ final class KeptConnection {
     /** An older connection is replaced, as pools do by default. Its user may be rotated away, or its server may be drained. */
     static final Duration MAX_AGE = Duration.ofMinutes(30);
 
+    /** So long, a new connection outlasts a missing table or right. Otherwise each call would log in anew until somebody mends that. */
+    static final Duration FRESH = Duration.ofSeconds(5);
+
     /** While calls wait, an attempt to connect is joined by another after this time. */
     static final Duration CONNECT_INTERVAL = Duration.ofSeconds(2);
 
@@ -61,6 +64,7 @@ final class KeptConnection {
     private @Nullable Disposable connectPause;
     private long attempts;
     private long lastAnsweredAttempt;
+    private long connectedNanos;
     private long replaceAtNanos;
     private long lastUsedNanos;
     private int closingLinks;
@@ -117,6 +121,7 @@ final class KeptConnection {
             dropLink(Link::release);
             link = successor;
             successor = null;
+            connectedNanos = now();
             lastUsedNanos = now();
             replaceAtNanos = now() + MAX_AGE.toNanos();
         }
@@ -260,7 +265,7 @@ final class KeptConnection {
                                 value.ifPresentOrElse(result::tryEmitValue, result::tryEmitEmpty);
                             }),
                             error -> post(() -> {
-                                finish(false);
+                                finish(error instanceof SchemaException && now() - connectedNanos < FRESH.toNanos());
                                 result.tryEmitError(error);
                             }));
         }

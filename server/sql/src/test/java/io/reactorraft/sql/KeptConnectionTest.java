@@ -116,13 +116,17 @@ class KeptConnectionTest {
     @Test
     void aMissingTableCostsTheConnectionSinceItsUserMayBeGone() {
         FakeLink link = connected(Mono.error(new SchemaException("No table.", "CREATE", null)));
-        expectFailure(call("renew"), "No table");
+        for (int second = 0; second <= KeptConnection.FRESH.toSeconds(); second++) {
+            assertThat(link.events).doesNotContain("abort");
+            expectFailure(call("renew"), "No table");
+            time.advanceTimeBy(Duration.ofSeconds(1));
+        }
 
         var next = call("renew");
         answerAttempt(1);
 
         assertThat(next).isCompleted();
-        assertThat(link.events).containsExactly("renew", "abort");
+        assertThat(link.events).endsWith("renew", "abort");
     }
 
     private void renewFor(Duration duration) {

@@ -27,6 +27,7 @@ final class HouseRules {
             "IdempotencyKey",
             "Key",
             "KeyValueStore",
+            "PathRule",
             "RevisionException",
             "StoreSettings",
             "StoreView",

@@ -9,6 +9,9 @@ public record Key(ByteString bytes) {
 
     public static final int MAX_BYTES = 1024;
 
+    /** Every range tells the revision of the store, and this one is most likely empty. */
+    public static final String UNUSED_PREFIX = "reactor-raft/probe/";
+
     /** The key of these bytes. An {@link IllegalArgumentException} says why they are none. */
     public Key {
         if (bytes.isEmpty()) {

@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rule for keys and for the names of locks: no segment between slashes is empty, {@code .} or {@code ..}. Some clients and proxies
- * rewrite such paths and others do not. HTTP, RSocket, the command line and the Java client all ask here.
+ * rewrite such paths and others do not. HTTP, RSocket, the command line and the Java client all ask here for keys. The
+ * locks of a Java program may have any name, as in a member, since that name never stands in a path.
  */
 public final class PathRule {
     private PathRule() {}

@@ -20,7 +20,7 @@ public final class Compression {
 
     private Compression() {}
 
-    /** @param name what messages call the file */
+    /** The backup that the file holds. Messages call the file by this name. */
     public static InputStream unpacked(String name, InputStream file) throws IOException {
         InputStream in = new BufferedInputStream(file, BUFFER_BYTES);
         in.mark(MAGIC_BYTES);
@@ -28,8 +28,7 @@ public final class Compression {
         in.reset();
         for (Map.Entry<String, String> other : OTHERS.entrySet()) {
             if (magic.startsWith(other.getKey())) {
-                throw new IOException(
-                        name + " is packed with " + other.getValue() + ": unpack it first, or pipe it into --from -");
+                throw new IOException(name + " is packed with " + other.getValue() + ": unpack it first");
             }
         }
         return magic.startsWith(GZIP)

@@ -1,6 +1,5 @@
 package io.reactorraft.server.http;
 
-import io.reactorraft.proto.Entry;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;

@@ -8,9 +8,11 @@ import io.reactorraft.coordination.serving.SessionLists;
 import io.reactorraft.coordination.serving.SessionLists.HeldName;
 import io.reactorraft.coordination.serving.SessionLists.ListedSession;
 import io.reactorraft.coordination.serving.SessionLists.Page;
+import io.reactorraft.coordination.store.PathRule;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.Operations;
+import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.text.Durations;
 import java.util.Objects;
@@ -44,8 +46,14 @@ record ListRoutes(Readiness gate) {
     Mono<Answer> names(Exchange exchange, Kind kind) {
         SessionLists lists = gate.pass().sessions().lists();
         Query query = query(exchange);
-        Mono<Page<HeldName>> page =
-                lists.names(kind, query.one("prefix", ""), query.one("after", ""), limit(query), consistency(query));
+        String prefix = query.one("prefix", "");
+        Mono<Page<HeldName>> page = lists.names(kind, prefix, query.one("after", ""), limit(query), consistency(query))
+                .doOnNext(found -> {
+                    if (found.total() == 0
+                            && prefix.startsWith("/")) { // an earlier release may have granted such a name
+                        throw Problem.invalid("prefix", "a name must not " + PathRule.faultOfBeginning(prefix));
+                    }
+                });
         return answer(
                 exchange,
                 page,

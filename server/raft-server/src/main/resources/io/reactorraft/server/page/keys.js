@@ -95,7 +95,7 @@ async function list(signal) {
       if (signal.aborted) {
         return;
       }
-      if (failure.type === 'invalid') {
+      if (failure.field === 'prefix') {
         show({ entries: [], more: false });
         say(byId('keys-note'), failure.message);
         return;

@@ -14,6 +14,7 @@ export class Refusal extends Error {
     super(problem.detail ?? `The server answered ${status}.`);
     this.status = status;
     this.type = String(problem.type ?? '').replace('urn:reactor-raft:problem:', '');
+    this.field = problem.field;
     this.isUnknown = problem.applied === 'unknown';
   }
 }

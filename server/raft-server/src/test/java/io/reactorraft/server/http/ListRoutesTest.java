@@ -33,6 +33,15 @@ class ListRoutesTest {
     }
 
     @Test
+    void aLeadingSlashIsNamedInsteadOfAnEmptyList() {
+        assertThat(http.get("/v1/locks?prefix=/jobs/")
+                        .isProblem(400, "invalid", "no")
+                        .path("detail")
+                        .asText())
+                .contains("begin with a slash");
+    }
+
+    @Test
     void sessionsComeInPagesOldestFirst() {
         long billing = open("billing");
         long first = open("web-1");

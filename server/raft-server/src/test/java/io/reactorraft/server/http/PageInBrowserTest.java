@@ -8,6 +8,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.Member;
 import io.reactorraft.Peer;
 import io.reactorraft.Role;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.member.Server;
 import io.reactorraft.server.member.ServerConfig;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** The members, figures and locks of the page, as people use it. */
+@FullCampaign
 class PageInBrowserTest extends InBrowser {
 
     @Test

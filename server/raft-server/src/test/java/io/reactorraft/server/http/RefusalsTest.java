@@ -80,7 +80,7 @@ class RefusalsTest {
     static List<Refusal> refusals() {
         List<Refusal> all = new ArrayList<>();
         all.add(invalid(get("/v1/kv/"), "key", "must not be empty"));
-        all.add(invalid(get("/v1/kv/a//b"), "key", "segment ''"));
+        all.add(invalid(get("/v1/kv/a//b"), "key", "two slashes in a row"));
         all.add(invalid(put("/v1/kv/a/%2E%2E/b"), "key", "segment '..'"));
         all.add(invalid(put("/v1/kv/%2e"), "key", "segment '.'"));
         all.add(invalid(delete("/v1/kv/%FF"), "key", "UTF-8"));

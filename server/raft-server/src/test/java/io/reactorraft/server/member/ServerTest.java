@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Ending;
 import io.reactorraft.Member;
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.server.text.HostPort;
 import io.reactorraft.spi.StartRefusedException;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -61,6 +63,25 @@ class ServerTest {
         Server server = server(new HostPort("127.0.0.1", 0), HostPort.parse("db.example.org:80"));
         server.start().block(SOON);
         assertThat(toldUrl.get()).isEqualTo("http://db.example.org:80");
+        server.stop().block(SOON);
+    }
+
+    @Test
+    @Tag("campaign")
+    void aWatchEndsOnceTheMemberHasBeenWithoutALeaderForLong() {
+        Server server = FakeServers.around(node);
+        Server.Ready ready = requireNonNull(server.start().block(SOON));
+        node.before(Mono.error(new RaftException.NotLeader("nobody leads", null)));
+
+        String stream = HttpClient.create()
+                .get()
+                .uri("http://" + ready.http() + "/v1/watch")
+                .responseContent()
+                .aggregate()
+                .asString()
+                .block(SOON);
+
+        assertThat(stream).contains("event: no-leader");
         server.stop().block(SOON);
     }
 

@@ -205,13 +205,29 @@ class GroupLeaseTest {
         pods.await(pod.node.stop());
         pods.pass(RecordSearch.UNREACHABLE_YIELD.minusSeconds(10));
         assertThat(laptop.leads()).isFalse();
-        assertThat(laptop.alarm(Alarm.Kind.NOT_FOUNDED)).contains("could not reach this instance at " + laptop.address);
+        assertThat(laptop.alarm(Alarm.Kind.NOT_FOUNDED)).contains(laptop.address + ", could not reach each other");
         return laptop;
     }
 
     @Test
     void isNotBegunByAnInstanceThatTheLastGroupCouldNotReach() {
         Pod laptop = laptopAfterItsPodHasStopped();
+        Pod next = pods.start();
+        pass(300);
+
+        assertThat(next.leads()).isTrue();
+        assertThat(laptop.groups).isEmpty();
+    }
+
+    @Test
+    void isNotBegunByAnInstanceThatNeverReachedTheLastGroup() {
+        Pod pod = pods.bootstrap(1).get(0);
+        Pod laptop = pods.start();
+        pods.isolate(laptop);
+        pass(60);
+        pods.await(pod.node.stop());
+        pass(60);
+
         Pod next = pods.start();
         pass(300);
 

@@ -29,9 +29,6 @@ public final class RemoteKeys<V> implements Keys<V> {
     /** Keys that the client asks for at a time. Servers also bound the bytes of a page. */
     static final int PAGE = 1_000;
 
-    /** Every range tells the revision, and this one is most likely empty. */
-    private static final String UNUSED_PREFIX = "reactor-raft/probe/";
-
     private final Calls calls;
     private final Writes writes;
     private final Codec<V> codec;
@@ -108,7 +105,7 @@ public final class RemoteKeys<V> implements Keys<V> {
 
     @Override
     public Mono<Long> revision() {
-        return page(UNUSED_PREFIX, null, null).map(page -> page.number("revision"));
+        return page(Key.UNUSED_PREFIX, null, null).map(page -> page.number("revision"));
     }
 
     @Override

@@ -294,6 +294,9 @@ public final class Connections {
         trouble = failure == null ? null : connection.address() + ": " + failure.detail();
         show();
         if (failure != null && failure.blamesServer()) {
+            warnings.warn(
+                    "unavailable",
+                    "The server answers no read, so watches are not current. The client looks for another: " + trouble);
             List<ServerAddress> addresses = new ArrayList<>(servers.inOrder(connection.address()));
             addresses.addAll(Collections.nCopies(REDIALS, connection.address()));
             selector.betterThan(connection, addresses, this::read);

@@ -2,6 +2,7 @@ package io.reactorraft.server.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.reactorraft.coordination.store.Key;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.Table;
@@ -53,10 +54,13 @@ public final class WatchCommand extends ClientCommand {
         return ExitCode.DONE;
     }
 
-    /** Asked once: a stream that is lost before it tells anything would begin later the next time, and miss what was between. */
+    /**
+     * Asked once: a stream that is lost before it tells anything would begin later the next time, and miss what was between.
+     * The read is linearizable, since a member that is cut off would tell an old revision.
+     */
     private static long now(Endpoints endpoints) throws IOException {
         return endpoints
-                .json(Endpoints.Request.get("/v1/status"))
+                .json(Endpoints.Request.get("/v1/kv?limit=1&" + KeyPath.prefix(Key.UNUSED_PREFIX)))
                 .path("revision")
                 .asLong();
     }

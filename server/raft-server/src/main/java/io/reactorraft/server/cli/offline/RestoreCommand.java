@@ -155,7 +155,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     }
 
     private void tell(BackupHeader header, String what) {
-        root.out.println(from + ": revision " + header.getRevision() + " of cluster " + header.getClusterId()
-                + ", written " + Instant.ofEpochMilli(header.getTimeMillis()) + "; " + what);
+        root.out.println(SettingText.shown(from + ": revision " + header.getRevision() + " of cluster "
+                + header.getClusterId() + ", written " + Instant.ofEpochMilli(header.getTimeMillis()) + "; " + what));
     }
 }

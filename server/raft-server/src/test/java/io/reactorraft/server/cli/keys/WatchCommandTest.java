@@ -28,7 +28,7 @@ class WatchCommandTest {
     @Test
     void nothingIsMissedWhereTheFirstStreamEndsBeforeItTellsAnything() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/v1/status", exchange -> tell(exchange, "{\"revision\":7}"));
+        server.createContext("/v1/kv", exchange -> tell(exchange, "{\"revision\":7}"));
         server.createContext("/v1/watch", exchange -> {
             asked.add(exchange.getRequestURI().getQuery());
             tell(exchange, asked.size() == 1 ? "retry: 1000\n\n" : EVENT);

@@ -97,6 +97,7 @@ class DemoFolderTest {
         try (DemoFolder folder = DemoFolder.open(directory, 2)) {
             text = DemoCommand.welcome(folder.configs(8001), directory);
         }
+        assertThat(text).contains("In a browser, to see the members and the keys:\n  http://127.0.0.1:8001/\n");
         assertThat(text)
                 .contains("2 members")
                 .contains("n1  http://127.0.0.1:8001\n  n2  http://127.0.0.1:8002")
