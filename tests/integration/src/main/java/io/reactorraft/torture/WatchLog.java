@@ -145,6 +145,9 @@ final class WatchLog {
 
     private boolean event(@Nullable String eventId, @Nullable String eventType, @Nullable String eventData) {
         Stretch now = now();
+        if ("no-leader".equals(eventType)) {
+            return false;
+        }
         if ("lagged".equals(eventType)) {
             Matcher resume = RESUME.matcher(String.valueOf(eventData));
             if (!resume.find() || Long.parseLong(resume.group(1)) <= now.until) {

@@ -1,12 +1,15 @@
 package io.reactorraft.internal.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.reactorraft.LogLines;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
 class ChosenAddressTest {
@@ -46,5 +49,17 @@ class ChosenAddressTest {
         assertThat(ChosenAddress.listener("127.0.0.1:0", address)).isEqualTo(address);
         assertThat(ChosenAddress.listener("0.0.0.0:0", "10.0.0.1:40123")).isEqualTo("0.0.0.0:40123");
         assertThat(ChosenAddress.listener("0.0.0.0:7001", "10.0.0.1:80")).isEqualTo("0.0.0.0:7001");
+    }
+
+    @Test
+    void saysSoIfAStoreOnLoopbackLeadsToAnOuterAddress() {
+        Mono<String> chosen = ChosenAddress.towards("localhost", null, 7005);
+        String address = String.valueOf(chosen.block());
+        assumeFalse(address.startsWith("127."), "this machine has no outer address");
+
+        assertThat(LogLines.of(ChosenAddress.class, chosen::block))
+                .singleElement()
+                .asString()
+                .contains(address, "reactor-raft.listen");
     }
 }

@@ -185,6 +185,17 @@ class OtherBeansTest {
     }
 
     @Test
+    void rolesForWhichNobodyCampaignsTakeNoEventsAway(CapturedOutput log) {
+        TestMember.application()
+                .withConfiguration(AutoConfigurations.of(RaftIntegrationAutoConfiguration.class))
+                .withBean(Listener.class, Listener::new)
+                .withPropertyValues(WITH_A_ROLE)
+                .run(context -> Soon.until("the group is heard", () -> heard.contains("default")));
+
+        assertThat(log).contains("Nobody gets the roles [feed]");
+    }
+
+    @Test
     void rolesBesideAnotherElectionAreWarnedOf(CapturedOutput log) {
         listening()
                 .withPropertyValues(WITH_A_ROLE, IntegrationProperties.GROUP_EVENTS + "=false")

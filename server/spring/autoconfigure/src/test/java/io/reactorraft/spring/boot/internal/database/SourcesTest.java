@@ -8,7 +8,9 @@ import io.r2dbc.pool.ConnectionPool;
 import io.r2dbc.pool.ConnectionPoolConfiguration;
 import io.r2dbc.spi.ConnectionFactories;
 import io.r2dbc.spi.ConnectionFactory;
+import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,5 +108,19 @@ class SourcesTest {
         assertThatThrownBy(() -> R2dbcSource.of("pool", new DelegatingConnectionFactory(reactive)))
                 .hasMessageContaining("has only one connection");
         reactive.dispose();
+    }
+
+    @Test
+    void aLoginOutsideOfHikariHasThePoolsTimeout() throws SQLException {
+        JdbcDataSource driver = new JdbcDataSource();
+        driver.setURL("jdbc:h2:mem:login");
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSource(driver);
+            pool.setConnectionTimeout(7_000);
+
+            JdbcSource.of("pool", pool).getConnection().close();
+        }
+
+        assertThat(driver.getLoginTimeout()).isEqualTo(7);
     }
 }
