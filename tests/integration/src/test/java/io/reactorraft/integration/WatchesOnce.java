@@ -68,6 +68,8 @@ final class WatchesOnce implements AutoCloseable {
                 for (String line = lines.readLine(); line != null && watching; line = lines.readLine()) {
                     if (line.startsWith("id: ")) {
                         id0 = Long.parseLong(line.substring(4));
+                    } else if (line.equals("event: no-leader")) {
+                        break;
                     } else if (line.startsWith("data: ") && id0 > seen) {
                         watched.add(id0);
                         seen = id0;
