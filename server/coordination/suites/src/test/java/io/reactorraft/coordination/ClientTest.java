@@ -78,7 +78,7 @@ class ClientTest {
                 .hasMessageContaining("may have 1048576");
         assertThatThrownBy(() -> await(keys.put("a//b", "x")))
                 .isInstanceOf(RaftException.Rejected.class)
-                .hasMessageContaining("segment");
+                .hasMessageContaining("two slashes in a row");
     }
 
     @Test
