@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that was emptied is another member's: it never votes, and so nothing acknowledged is lost by it. */
+@Tag("campaign")
 class DeletedDataTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 

@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose disk fills up gives up its office, follows, and makes up for it all once there is room. */
+@Tag("campaign")
 class FullDiskTest {
     private static final String LARGE = "x".repeat(512 << 10);
     private static final Duration SOON = Duration.ofMinutes(2);
