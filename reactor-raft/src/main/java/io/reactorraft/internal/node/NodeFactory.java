@@ -16,6 +16,17 @@ import reactor.core.scheduler.Scheduler;
 public final class NodeFactory {
     private NodeFactory() {}
 
+    /** Makes a node: by {@link #create}, or on the threads of a host. */
+    public interface Maker {
+        /** Without {@code signals}, the maker chooses the threads on which publishers signal. */
+        <C, R> RaftNode<C, R> create(
+                NodeSettings settings,
+                NodeServices services,
+                StateMachine<C, R> stateMachine,
+                Map<String, StateMachine<?, ?>> parts,
+                @Nullable Scheduler signals);
+    }
+
     /** Without {@code signals}, publishers signal on threads of the node's own. */
     public static <C, R> RaftNode<C, R> create(
             NodeSettings settings,
