@@ -6,6 +6,7 @@ import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.SnapshotMetadata;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import reactor.core.publisher.Mono;
 
 /**
@@ -74,6 +75,11 @@ public interface LogStore {
      * @return who this directory belongs to, with the data id it was given when it was made
      */
     Mono<Owner> open(Path directory, String clusterId, String nodeId);
+
+    /** The groups that have data in the open log. Memory only, from any thread. A store that cannot list its groups names none. */
+    default Set<String> groups() {
+        return Set.of();
+    }
 
     /** The last durable HardState of the group; the default instance where it never had one. Memory only. */
     HardState hardState(String groupId);
@@ -162,6 +168,16 @@ public interface LogStore {
      * before the older of the two snapshots it keeps, less what slow followers may need.
      */
     Mono<Void> compact(String groupId, long upTo);
+
+    /**
+     * Deletes all that the log has of a group, durably. No node of the group may run on this log. Call {@link SnapshotStore#delete}
+     * afterwards. A group that is not in the log is no error.
+     *
+     * <p>Signals an {@link UnsupportedOperationException} if the store cannot delete a group.
+     */
+    default Mono<Void> delete(String groupId) {
+        return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot delete a group"));
+    }
 
     /** Syncs what is outstanding, closes files and gives up the directory. Idempotent. */
     Mono<Void> close();

@@ -74,6 +74,15 @@ public interface SnapshotStore {
      */
     Flux<ByteBuffer> load(SnapshotMetadata snapshot);
 
+    /**
+     * Removes all snapshots of a group, after {@link LogStore#delete} has completed. A group without snapshots is no error.
+     *
+     * <p>The default does nothing: no mark names the group's snapshots any more, so the next {@link #open} removes them.
+     */
+    default Mono<Void> delete(String groupId) {
+        return Mono.empty();
+    }
+
     /** Ends what runs, with an error for those who wait for it. Idempotent. */
     Mono<Void> close();
 }
