@@ -10,6 +10,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What {@link RaftNodeBuilder} refuses, each with an {@link IllegalArgumentException} that says what to do. */
 final class BuilderChecks {
@@ -99,5 +100,24 @@ final class BuilderChecks {
                                 + ", or pass one to " + setter + "(...)"
                         : "more than one " + service.getSimpleName() + " on the class path (" + names
                                 + "): pass the one you want to " + setter + "(...)");
+    }
+
+    /** What {@code members} say of this node; null if the node is none of them, and joins. */
+    static @Nullable Member listed(String id, List<Member> members, boolean joins) {
+        if (members.isEmpty() && !joins) {
+            throw new SettingRefusedException(
+                    "members",
+                    "node '" + id + "' needs members(...): those that start the group, for instance n1=host:7001;"
+                            + " or join(...): members to ask to be let in");
+        }
+        Set<String> ids = distinctIds(members);
+        if (!ids.contains(id) && !joins) {
+            throw new SettingRefusedException(
+                    "members", "node '" + id + "' is not among members(...): " + String.join(", ", ids));
+        }
+        return members.stream()
+                .filter(member -> member.id().equals(id))
+                .findFirst()
+                .orElse(null);
     }
 }

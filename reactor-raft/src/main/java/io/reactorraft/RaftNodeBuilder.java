@@ -65,6 +65,8 @@ public final class RaftNodeBuilder<C, R> {
     private boolean ownsLogStore = true;
     private @Nullable SnapshotStore snapshotStore;
     private @Nullable Scheduler signals;
+    private int leaderPriority;
+    private NodeFactory.Maker maker = NodeFactory::create;
     private boolean isSelfManaged;
     private @Nullable Discovery discovery;
     private @Nullable Duration settle;
@@ -87,6 +89,12 @@ public final class RaftNodeBuilder<C, R> {
     RaftNodeBuilder<C, R> selfManaged(@Nullable Discovery discovery) {
         this.isSelfManaged = true;
         this.discovery = discovery;
+        return this;
+    }
+
+    /** A node with fixed members is made by this maker, which chooses its threads. */
+    RaftNodeBuilder<C, R> hostedBy(NodeFactory.Maker maker) {
+        this.maker = maker;
         return this;
     }
 
@@ -264,6 +272,15 @@ public final class RaftNodeBuilder<C, R> {
         return this;
     }
 
+    /**
+     * A leader hands over to a fit voter with a higher priority, once its running jobs have ended. Elections ignore priorities, so every
+     * voter may lead. 0 unless set; may be negative.
+     */
+    public RaftNodeBuilder<C, R> leaderPriority(int priority) {
+        this.leaderPriority = priority;
+        return this;
+    }
+
     /** Times and limits. */
     public RaftNodeBuilder<C, R> config(RaftConfig config) {
         this.config = config;
@@ -334,7 +351,7 @@ public final class RaftNodeBuilder<C, R> {
                 snapshotStore == null,
                 metrics,
                 tracing);
-        return NodeFactory.create(settings, services, stateMachine, parts, signals);
+        return maker.create(settings, services, stateMachine, parts, signals);
     }
 
     /**
@@ -412,7 +429,8 @@ public final class RaftNodeBuilder<C, R> {
                 logStores == null ? config.forTemporaryLog() : config,
                 settle == null ? InstanceSettings.DEFAULT_SETTLE : settle,
                 maxVoters == 0 ? InstanceSettings.DEFAULT_MAX_VOTERS : maxVoters,
-                false);
+                false,
+                leaderPriority);
         return RenewingNode.create(settings, servicesOfEachMembership(), stateMachine, parts, signals);
     }
 
@@ -456,27 +474,15 @@ public final class RaftNodeBuilder<C, R> {
                 directory,
                 config,
                 seeds == null ? List.of() : seeds,
-                force);
+                force,
+                0,
+                leaderPriority);
     }
 
     private Member self() {
-        if (members.isEmpty() && seeds == null) {
-            throw new SettingRefusedException(
-                    "members",
-                    "node '" + id + "' needs members(...): those that start the group, for instance n1=host:7001;"
-                            + " or join(...): members to ask to be let in");
-        }
-        Set<String> ids = BuilderChecks.distinctIds(members);
-        Member listed = members.stream()
-                .filter(member -> member.id().equals(id))
-                .findFirst()
-                .orElse(null);
+        Member listed = BuilderChecks.listed(id, members, seeds != null);
         if (listed != null) {
             return new Member(id, address == null ? listed.address() : address, listed.learner(), tags);
-        }
-        if (seeds == null) {
-            throw new SettingRefusedException(
-                    "members", "node '" + id + "' is not among members(...): " + String.join(", ", ids));
         }
         if (address == null) {
             throw new SettingRefusedException(

@@ -59,7 +59,8 @@ public final class VirtualInstance {
                         settings.config(),
                         settings.settle(),
                         settings.maxVoters(),
-                        false),
+                        false,
+                        0),
                 new InstanceServices(
                         id -> process.newTransport(),
                         id -> logs.get(),

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param seeds addresses of members to ask to be let in; they count only if the directory is empty
  * @param force makes this node go on alone, if its log ends at the given index; null otherwise
  * @param maxVoters of a self-managed group, 3 or 5; 0: the group has fixed members
+ * @param leaderPriority a leader hands over to a fit voter with a higher one
  */
 public record NodeSettings(
         String clusterId,
@@ -36,9 +37,10 @@ public record NodeSettings(
         RaftConfig config,
         List<String> seeds,
         @Nullable Force force,
-        int maxVoters) {
+        int maxVoters,
+        int leaderPriority) {
 
-    /** The settings of a group with fixed members. */
+    /** The settings of a member without a priority, in a group with fixed members. */
     public NodeSettings(
             String clusterId,
             String groupId,
@@ -50,7 +52,7 @@ public record NodeSettings(
             RaftConfig config,
             List<String> seeds,
             @Nullable Force force) {
-        this(clusterId, groupId, self, listen, members, foundWithout, dataDir, config, seeds, force, 0);
+        this(clusterId, groupId, self, listen, members, foundWithout, dataDir, config, seeds, force, 0, 0);
     }
 
     /** The steps of a stop share its grace. The log gets two shares. The last one is for the signals that tell of the end. */
@@ -64,6 +66,12 @@ public record NodeSettings(
      * @param report is told what was done, in lines for people
      */
     public record Force(String nodeId, long lastIndex, Consumer<String> report) {}
+
+    /** The same settings with this priority. */
+    public NodeSettings withLeaderPriority(int priority) {
+        return new NodeSettings(
+                clusterId, groupId, self, listen, members, foundWithout, dataDir, config, seeds, force, maxVoters, priority);
+    }
 
     public String id() {
         return self.id();

@@ -19,6 +19,7 @@ import reactor.core.publisher.Mono;
  * @param address where other instances reach this one; null: the listed address that this machine has
  * @param listen the address that the node binds; null: its own address
  * @param isStandalone whether the node asks nobody, and bootstraps a group at once
+ * @param leaderPriority of each membership of this instance
  */
 public record InstanceSettings(
         String clusterId,
@@ -30,7 +31,8 @@ public record InstanceSettings(
         RaftConfig config,
         Duration settle,
         int maxVoters,
-        boolean isStandalone) {
+        boolean isStandalone,
+        int leaderPriority) {
 
     public static final Duration DEFAULT_SETTLE = Duration.ofSeconds(40);
     public static final int DEFAULT_MAX_VOTERS = 5;
@@ -56,7 +58,8 @@ public record InstanceSettings(
                 config,
                 Duration.ZERO,
                 DEFAULT_MAX_VOTERS,
-                true);
+                true,
+                0);
     }
 
     /** The names that a certificate of all instances may have. A store has no DNS name, so the cluster id stands for it. */
@@ -77,6 +80,7 @@ public record InstanceSettings(
                 config,
                 seeds,
                 null,
-                maxVoters);
+                maxVoters,
+                leaderPriority);
     }
 }

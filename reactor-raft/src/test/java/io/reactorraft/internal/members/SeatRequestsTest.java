@@ -32,7 +32,8 @@ class SeatRequestsTest {
             RaftConfig.defaults(),
             List.of(),
             null,
-            5));
+            5,
+            0));
     private final List<Throwable> refusals = new ArrayList<>();
 
     @Test

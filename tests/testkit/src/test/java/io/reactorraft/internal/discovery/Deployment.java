@@ -119,7 +119,8 @@ final class Deployment {
                     RaftConfig.defaults(),
                     SETTLE,
                     maxVoters,
-                    false);
+                    false,
+                    0);
         }
 
         private InstanceServices services() {

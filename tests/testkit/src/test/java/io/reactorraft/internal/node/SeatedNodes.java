@@ -72,7 +72,8 @@ final class SeatedNodes {
                     RaftConfig.defaults(),
                     seeds,
                     null,
-                    5);
+                    5,
+                    0);
             NodeServices services = new NodeServices(
                     group.network.transport(self.id()),
                     true,
