@@ -55,6 +55,8 @@ public record Alarm(Kind kind, String message) {
         /** With a store: the record or the saved state is damaged, or of a later program. It is not overwritten, and no group begins. */
         STORE_UNREADABLE,
         /** With a store: the record was deleted or replaced by an older one. Two groups may have run, and a firing may be repeated. */
-        STORE_TURNED_BACK
+        STORE_TURNED_BACK,
+        /** A group keeps a shared log from shrinking: it has no node, or its node takes no snapshot. The message names the group. */
+        LOG_HELD
     }
 }

@@ -7,6 +7,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -87,7 +88,11 @@ public interface LogStore {
     /** The mark of the newest snapshot of the group; the default instance where there is none. Memory only. */
     SnapshotMetadata snapshotMark(String groupId);
 
-    /** What the core may know of the durable log: always from memory, see {@link LogView}. One view a group. */
+    /**
+     * What the core may know of the durable log: always from memory, see {@link LogView}. One view a group.
+     *
+     * @throws StartRefusedException if the group was {@linkplain #delete deleted}
+     */
     LogView view(String groupId);
 
     /**
@@ -110,6 +115,27 @@ public interface LogStore {
      */
     default long heldBytes(String groupId) {
         return 0;
+    }
+
+    /**
+     * The index up to which this group must {@link #compact} its log, so that a log of several groups stays within its budget; 0 if
+     * nothing is due. The node takes a snapshot for that. Memory only, from any thread.
+     */
+    default long indexToCompact(String groupId) {
+        return 0;
+    }
+
+    /** Says that the group has a node, until the result is disposed of. Memory only, from any thread, before {@link #open} too. */
+    default Disposable attach(String groupId) {
+        return () -> {};
+    }
+
+    /**
+     * The groups that have long kept the log from shrinking, with the largest holder first. Memory only, from any thread: cheap enough for
+     * each node to ask at every tick.
+     */
+    default List<Holder> holders() {
+        return List.of();
     }
 
     /**
@@ -170,13 +196,27 @@ public interface LogStore {
     Mono<Void> compact(String groupId, long upTo);
 
     /**
-     * Deletes all that the log has of a group, durably. No node of the group may run on this log. Call {@link SnapshotStore#delete}
-     * afterwards. A group that is not in the log is no error.
+     * Deletes all that the log has of a group, durably. Call {@link SnapshotStore#delete} afterwards. A group that is not in the log is no
+     * error.
      *
-     * <p>Signals an {@link UnsupportedOperationException} if the store cannot delete a group.
+     * <p>The directory keeps its data id, so other members would take a new node of this group for the member that has voted and
+     * acknowledged. The store therefore remembers the group's id, and refuses its {@link #view} and its writes until {@link #reuse}.
+     *
+     * <p>Signals an {@link IllegalStateException} if a node of the group is {@linkplain #attach attached}, and an {@link
+     * UnsupportedOperationException} if the store cannot delete a group.
      */
     default Mono<Void> delete(String groupId) {
         return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot delete a group"));
+    }
+
+    /**
+     * Lets a new group have the id of a {@linkplain #delete deleted} group, durably. An id that was not deleted is no error.
+     *
+     * <p>Call this only after <b>every</b> member has deleted the group, in its log and in its snapshots. If the old group lives on anywhere,
+     * it counts on votes and entries that this member has forgotten, and may lose acknowledged writes.
+     */
+    default Mono<Void> reuse(String groupId) {
+        return Mono.empty();
     }
 
     /** Syncs what is outstanding, closes files and gives up the directory. Idempotent. */
@@ -188,4 +228,12 @@ public interface LogStore {
      * @param dataId 16 random bytes made with the directory: an emptied disk is another member
      */
     record Owner(String clusterId, String nodeId, com.google.protobuf.ByteString dataId) {}
+
+    /**
+     * A group that keeps the log from shrinking.
+     *
+     * @param bytes of the full files that cannot go before this group lets go of them
+     * @param hasNode whether a node of the group is {@linkplain #attach attached}
+     */
+    record Holder(String groupId, long bytes, boolean hasNode) {}
 }

@@ -1,0 +1,73 @@
+package io.reactorraft.internal.snapshot;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.spi.LogStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a log that several groups share asks of one group, and the alarm about groups that keep the log from shrinking.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+final class SharedLog {
+
+    /** The alarm names so many groups of each kind, and counts the others. */
+    static final int MAX_NAMED = 10;
+
+    private final LogStore log;
+    private final String groupId;
+
+    SharedLog(LogStore log, String groupId) {
+        this.log = log;
+        this.groupId = groupId;
+    }
+
+    /** Whether the log is near its budget, and a snapshot at this index would let go of all that the log asks for. */
+    boolean wantsSnapshot(long appliedIndex) {
+        long due = log.indexToCompact(groupId);
+        return due > 0 && due <= appliedIndex;
+    }
+
+    /** Up to where to compact after a snapshot. The budget comes before the entries that the node would keep for followers. */
+    long compactTo(long ownChoice, long snapshotIndex) {
+        return Math.max(ownChoice, Math.min(log.indexToCompact(groupId), snapshotIndex));
+    }
+
+    /** The given alarms, and that of a log which is held. */
+    List<Alarm> withAlarm(List<Alarm> others) {
+        List<LogStore.Holder> holders = log.holders();
+        return holders.isEmpty()
+                ? others
+                : Stream.concat(others.stream(), Stream.of(alarm(holders))).toList();
+    }
+
+    private static Alarm alarm(List<LogStore.Holder> holders) {
+        List<String> causes = new ArrayList<>();
+        String withoutNode = names(holders, false);
+        if (!withoutNode.isEmpty()) {
+            causes.add("No node runs for " + withoutNode + ". Start such a group, or delete it with RaftHost.delete, or"
+                    + " with LogStore.delete and then SnapshotStore.delete");
+        }
+        String withNode = names(holders, true);
+        if (!withNode.isEmpty()) {
+            causes.add("No snapshot replaces the old entries of " + withNode
+                    + ". See whether such a group has a leader, and which other alarms its node has");
+        }
+        return new Alarm(
+                Alarm.Kind.LOG_HELD,
+                "shares a log that cannot shrink, and that grows until the disk is full. " + String.join(". ", causes));
+    }
+
+    private static String names(List<LogStore.Holder> holders, boolean hasNode) {
+        long count = holders.stream().filter(each -> each.hasNode() == hasNode).count();
+        String named = holders.stream()
+                .filter(each -> each.hasNode() == hasNode)
+                .limit(MAX_NAMED)
+                .map(each -> "group '" + each.groupId() + "' (holds " + (each.bytes() >> 20) + " MiB)")
+                .collect(Collectors.joining(", "));
+        return count > MAX_NAMED ? named + " and " + (count - MAX_NAMED) + " more" : named;
+    }
+}
