@@ -15,6 +15,7 @@ final class Applying {
     private final long maxBytes;
     private final ArrayDeque<Batch> outstanding = new ArrayDeque<>();
     private long outstandingBytes;
+    private long limit;
 
     /** Whether the last batch was cut short. The budget that is left is then too small to be worth a batch. */
     private boolean awaitsReport;
@@ -27,6 +28,7 @@ final class Applying {
 
     Applying(long maxBytes, long applied) {
         this.maxBytes = maxBytes;
+        this.limit = maxBytes;
         this.handedOut = applied;
         this.applied = applied;
     }
@@ -47,7 +49,12 @@ final class Applying {
 
     /** How many bytes more may be handed out; positive unless paused. */
     long budget() {
-        return maxBytes - outstandingBytes;
+        return limit - outstandingBytes;
+    }
+
+    /** Lowers the limit, or raises it again up to the configured one. It stays positive, so one entry can always leave. */
+    void limitTo(long bytes) {
+        limit = Math.max(1, Math.min(maxBytes, bytes));
     }
 
     /**

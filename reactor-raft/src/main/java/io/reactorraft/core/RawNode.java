@@ -160,6 +160,16 @@ public final class RawNode {
         return node.configuration().toConfState();
     }
 
+    /** The last entry that is durable here. */
+    public long durableIndex() {
+        return log.durableIndex();
+    }
+
+    /** From now on, at most so many bytes of entries are handed out and not yet applied, and never more than the config allows. */
+    public void limitApplying(long bytes) {
+        log.applying().limitTo(bytes);
+    }
+
     /** The last entry that is committed and durable here: up to there the log on disk is that of the group. */
     public long durableCommitIndex() {
         return log.hasPendingSnapshot() ? log.applying().handedOut() : log.durableCommit();

@@ -2,6 +2,7 @@ package io.reactorraft.internal.apply;
 
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.context.SharedBudget;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,18 @@ import org.jspecify.annotations.Nullable;
  * a budget of their own: no subscriber here may keep them from writing. Any thread.
  */
 public final class ProposalBudget {
+    /** About what a waiting proposal takes of the heap, beside its command. */
+    static final int BYTES_BESIDE_A_COMMAND = 256;
+
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final RaftConfig config;
+    private final SharedBudget.@Nullable Account ofHost;
 
-    public ProposalBudget(RaftConfig config) {
+    /** {@code ofHost} is null if the node has no host. */
+    public ProposalBudget(RaftConfig config, SharedBudget.@Nullable Account ofHost) {
         this.config = config;
+        this.ofHost = ofHost;
     }
 
     /** Makes room for so many entries. Answers why there is none, or null. */
@@ -28,14 +35,30 @@ public final class ProposalBudget {
                     "too many proposals wait on this node (maxPendingProposals=" + config.maxPendingProposals() + ")");
         }
         if (bytes.addAndGet(size) > config.maxPendingBytes()) {
-            release(entries, size);
+            releaseOwn(entries, size);
             return overloaded(
                     "too many bytes of proposals wait on this node (maxPendingBytes=" + config.maxPendingBytes() + ")");
+        }
+        if (ofHost != null && !ofHost.reserve(onTheHeap(entries, size))) {
+            releaseOwn(entries, size);
+            return overloaded("this group has used up its part of the bytes of proposals that may wait on its host"
+                    + " (the host's maxPendingBytes=" + ofHost.limit() + ")");
         }
         return null;
     }
 
     public void release(int entries, long size) {
+        releaseOwn(entries, size);
+        if (ofHost != null) {
+            ofHost.release(onTheHeap(entries, size));
+        }
+    }
+
+    private static long onTheHeap(int entries, long size) {
+        return size + (long) entries * BYTES_BESIDE_A_COMMAND;
+    }
+
+    private void releaseOwn(int entries, long size) {
         count.addAndGet(-entries);
         bytes.addAndGet(-size);
     }

@@ -3,11 +3,13 @@ package io.reactorraft.internal.context;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.internal.loop.RunLoop;
+import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.RaftMetrics;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What every part of a node works with. It holds nothing that changes but the ways to the node's end and to its loop.
@@ -15,6 +17,7 @@ import java.util.SplittableRandom;
  * @param lifecycle is told of what ends the node
  * @param loop owns the core
  * @param bootId 16 bytes that no other start of any node has
+ * @param share null if the node has no host
  */
 public record NodeContext(
         NodeSettings settings,
@@ -23,13 +26,14 @@ public record NodeContext(
         Lifecycle lifecycle,
         RunLoop loop,
         ByteString bootId,
-        GroupLease lease) {
+        GroupLease lease,
+        @Nullable HostShare share) {
 
     public static NodeContext of(NodeSettings settings, NodeServices services, NodeThreads threads) {
-        return of(settings, services, threads, GroupLease.NONE);
+        return of(settings, services, threads, GroupLease.NONE, null);
     }
 
-    public static NodeContext of(NodeSettings settings, NodeServices services, NodeThreads threads, GroupLease lease) {
+    public static NodeContext of(NodeSettings settings, NodeServices services, NodeThreads threads, GroupLease lease, @Nullable HostShare share) {
         return new NodeContext(
                 settings,
                 services,
@@ -37,13 +41,19 @@ public record NodeContext(
                 new Lifecycle(settings.logPrefix(), threads, settings.shareOfGrace(1)),
                 new RunLoop(threads.loop().createWorker(), threads.nanoTime()),
                 bootId(threads.seed()),
-                lease);
+                lease,
+                share);
     }
 
     private static ByteString bootId(long seed) {
         byte[] bytes = new byte[16];
         new SplittableRandom(seed).nextBytes(bytes);
         return ByteString.copyFrom(bytes);
+    }
+
+    /** Makes the node's ticker. The nodes of a host tick at the same moments, so that they wake their threads once for all. */
+    public Ticker newTicker(Runnable due) {
+        return new Ticker(loop.worker(), config().heartbeatInterval(), threads.nanoTime(), due, share != null);
     }
 
     /** Tells subscribers, one after another. */

@@ -114,10 +114,16 @@ public final class RunLoop {
 
     /** A message from a peer. False if too many wait, and this one was dropped. */
     public boolean receive(Message message) {
+        return receive(message, own -> {});
+    }
+
+    /** The same; {@code afterwards} happens right after the core has seen the message. */
+    public boolean receive(Message message, Inbox.Event afterwards) {
         boolean taken = !ended
                 && inbox.offerMessage(message, own -> {
                     tellTime(own);
                     own.step(message);
+                    afterwards.happenTo(own);
                 });
         if (taken && !canWait(message)) {
             wake();

@@ -24,12 +24,22 @@ public final class Ticker implements Disposable {
     private final long intervalNanos;
     private final LongSupplier nanoTime;
     private final Runnable due;
+    private final boolean isAligned;
     private final Disposable.Swap next = Disposables.swap();
     private int awaited;
     private long takenNanos;
 
     /** Time does not pass before {@link #begin}. */
     public Ticker(Scheduler.Worker loop, Duration interval, LongSupplier nanoTime, Runnable due) {
+        this(loop, interval, nanoTime, due, false);
+    }
+
+    /**
+     * With {@code isAligned}, ticks fall on multiples of the interval. Many nodes then tick in one wake of their thread, and their
+     * heartbeats leave in one packet.
+     */
+    public Ticker(Scheduler.Worker loop, Duration interval, LongSupplier nanoTime, Runnable due, boolean isAligned) {
+        this.isAligned = isAligned;
         this.loop = loop;
         this.intervalNanos = interval.toNanos();
         this.nanoTime = nanoTime;
@@ -50,8 +60,14 @@ public final class Ticker implements Disposable {
 
     /** Awaits the last of so many ticks. */
     public void await(int ticks) {
-        takenNanos = nanoTime.getAsLong();
-        schedule(ticks, ticks * intervalNanos);
+        long now = nanoTime.getAsLong();
+        takenNanos = isAligned ? nearestTick(now) : now;
+        schedule(ticks, takenNanos + ticks * intervalNanos - now);
+    }
+
+    /** Rounding down would let two ticks come at once after a late one, and rounding up would leave every other tick out. */
+    private long nearestTick(long nanos) {
+        return Math.floorDiv(nanos + intervalNanos / 2, intervalNanos) * intervalNanos;
     }
 
     /** Whether ticks will pass before the one that is awaited. */

@@ -16,6 +16,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.ErrorWatch;
 import io.reactorraft.internal.context.GroupLease;
+import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
@@ -58,7 +59,17 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
             Machines<C, R> machines,
             NodeThreads threads,
             GroupLease lease) {
-        this.node = NodeContext.of(settings, errors.around(services), errors.around(threads), lease);
+        this(settings, services, machines, threads, lease, null);
+    }
+
+    LocalNode(
+            NodeSettings settings,
+            NodeServices services,
+            Machines<C, R> machines,
+            NodeThreads threads,
+            GroupLease lease,
+            @Nullable HostShare share) {
+        this.node = NodeContext.of(settings, errors.around(services), errors.around(threads), lease, share);
         this.parts = NodeComponents.of(node, machines);
         this.own = LocalPart.ofApplication(parts);
         errors.tell(node.lifecycle()::fail);
@@ -239,6 +250,11 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
                                 ForwardRequest.newBuilder().setLease(question),
                                 "ask again")
                         .map(ForwardReply::getLease);
+    }
+
+    /** Whether the node has let go of the log and of the transport. */
+    boolean isClosed() {
+        return node.lifecycle().state() == Lifecycle.State.CLOSED;
     }
 
     /** Whether the node stops, or has stopped. */

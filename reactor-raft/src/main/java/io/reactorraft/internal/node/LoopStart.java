@@ -50,6 +50,7 @@ final class LoopStart {
         LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
         PeerSurvey survey = new PeerSurvey(parts);
         TickWork ticks = new TickWork(parts, ticker, leases, log, lostLeader, survey);
+        HostedMemory memory = new HostedMemory(node.share(), node.loop());
         node.loop()
                 .begin(
                         core,
@@ -59,6 +60,7 @@ final class LoopStart {
                         parts.reads(),
                         parts.status(),
                         new Eviction(node),
+                        memory,
                         ticks);
         ReadyPipeline pipeline = new ReadyPipeline(parts, messages, log);
         node.loop().readies().subscribe(pipeline);
@@ -66,7 +68,7 @@ final class LoopStart {
         running.add(pipeline);
         running.add(() -> messages.release(core));
         running.add(log::writeNotice);
-        join(filter, lostLeader);
+        join(filter, lostLeader, memory);
         if (node.settings().isSelfManaged()) {
             node.loop().post(configurations::leadAlone); // its first snapshot comes with no change of the members
         }
@@ -74,8 +76,8 @@ final class LoopStart {
     }
 
     /** Nobody is dialled before the group has joined the transport: its handshakes tell a cloned disk from the original. */
-    private void join(MessageFilter filter, LostLeader lostLeader) {
-        PeerGate gate = new PeerGate(parts, filter, lostLeader, new PeerRequests<>(parts, recovery));
+    private void join(MessageFilter filter, LostLeader lostLeader, HostedMemory memory) {
+        PeerGate gate = new PeerGate(parts, filter, lostLeader, memory, new PeerRequests<>(parts, recovery));
         running.add(node.services().transport().join(node.groupId(), gate));
         if (parts.applier().view().index() > 0) {
             parts.configurations().dial();

@@ -24,16 +24,18 @@ final class PeerGate implements Transport.Receiver {
     private final NodeContext node;
     private final MessageFilter filter;
     private final LostLeader lostLeader;
+    private final HostedMemory memory;
     private final PeerWatch peers;
     private final SnapshotTransfers transfers;
     private final PeerRequests<?> requests;
 
-    PeerGate(NodeComponents<?, ?> parts, MessageFilter filter, LostLeader lostLeader, PeerRequests<?> requests) {
+    PeerGate(NodeComponents<?, ?> parts, MessageFilter filter, LostLeader lostLeader, HostedMemory memory, PeerRequests<?> requests) {
         this.node = parts.node();
         this.peers = parts.peers();
         this.transfers = parts.snapshots().transfers();
         this.filter = filter;
         this.lostLeader = lostLeader;
+        this.memory = memory;
         this.requests = requests;
     }
 
@@ -56,7 +58,7 @@ final class PeerGate implements Transport.Receiver {
     }
 
     private void post(Message message) {
-        if (!node.loop().receive(message)) {
+        if (!memory.receive(message)) {
             node.services().metrics().record(Metric.INBOX_DROPPED, node.groupId(), message.getFrom(), 1);
         }
     }

@@ -3,6 +3,7 @@ package io.reactorraft.internal.proposal;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.apply.ProposalBudget;
+import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.Payload;
@@ -23,7 +24,9 @@ public final class ForwardedProposals<R> {
     public ForwardedProposals(NodeContext node, PendingProposals<R> proposals) {
         this.node = node;
         this.proposals = proposals;
-        this.budget = new ProposalBudget(node.config()); // its own: no subscriber here keeps other members from writing
+        HostShare share = node.share();
+        // It has a budget of its own, so that no subscriber here keeps other members from writing.
+        this.budget = new ProposalBudget(node.config(), share == null ? null : share.forwarded());
     }
 
     public Mono<ForwardReply> propose(List<Payload> drafts, long limitNanos, Map<String, String> carrier) {

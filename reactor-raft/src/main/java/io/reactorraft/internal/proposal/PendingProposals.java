@@ -11,6 +11,7 @@ import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.ApplierHalt;
 import io.reactorraft.internal.apply.PendingProposal;
 import io.reactorraft.internal.apply.ProposalBudget;
+import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.loop.RunLoop;
@@ -88,7 +89,8 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         this.members = members;
         this.applier = applier;
         this.clock = clock;
-        this.budget = new ProposalBudget(node.config());
+        HostShare share = node.share();
+        this.budget = new ProposalBudget(node.config(), share == null ? null : share.proposals());
         this.forwarding = new Forwarding<>(node, members, applier.machines());
         this.entryLimit = new EntryLimit(node.settings(), node.services());
         this.rules = new KnownRules(node, members, applier::view);

@@ -22,6 +22,7 @@ import reactor.util.concurrent.Queues;
 final class LoopThread implements Scheduler {
     private final Scheduler own;
     private final Supplier<@Nullable Executor> lent;
+    private final Disposable ending;
     private final Queue<Runnable> tasks =
             Queues.<Runnable>unboundedMultiproducer().get();
     private final AtomicInteger waiting = new AtomicInteger();
@@ -29,13 +30,23 @@ final class LoopThread implements Scheduler {
 
     /** {@code lent} answers the transport's thread, or null while it lends none. */
     LoopThread(Scheduler own, Supplier<@Nullable Executor> lent) {
+        this(own, lent, own);
+    }
+
+    private LoopThread(Scheduler own, Supplier<@Nullable Executor> lent, Disposable ending) {
         this.own = own;
         this.lent = lent;
+        this.ending = ending;
+    }
+
+    /** A loop on a thread that other loops use too. Disposing of the loop leaves that thread running. */
+    static LoopThread sharing(Scheduler shared, Supplier<@Nullable Executor> lent) {
+        return new LoopThread(shared, lent, Disposables.single());
     }
 
     /** Another loop on the same own thread. */
     LoopThread borrowing(Supplier<@Nullable Executor> other) {
-        return new LoopThread(own, other);
+        return new LoopThread(own, other, ending);
     }
 
     @Override
@@ -58,12 +69,12 @@ final class LoopThread implements Scheduler {
 
     @Override
     public void dispose() {
-        own.dispose();
+        ending.dispose();
     }
 
     @Override
     public boolean isDisposed() {
-        return own.isDisposed();
+        return ending.isDisposed();
     }
 
     /** The work is left out if its task is disposed before its turn comes. */

@@ -1,8 +1,11 @@
 package io.reactorraft.internal.threads;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,10 +19,14 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The threads of a node that apply commands and tell subscribers: one for each of these two duties, and each does either.
+ * The threads that apply commands and tell subscribers, for one node or for all nodes of a host. Each node has these two duties, and each
+ * thread does any duty.
  *
- * <p>Usually one thread does both in turn, because waking another one takes longer than that. But once it has been at one task for
- * {@value #PATIENCE_NANOS} ns, the other thread does what waits. So neither duty holds up the other one.
+ * <p>Usually one thread does all duties in turn, because waking another one takes longer than that. But once it has been at one task for
+ * {@value #PATIENCE_NANOS} ns, another thread does what waits. So no duty holds up another one.
+ *
+ * <p>A crew keeps two threads. It starts further threads while tasks wait and its threads hang, up to one for each duty. Such a spare
+ * thread ends after {@value #SPARE_IDLE_SECONDS} s without work.
  *
  * <p>Reactor refuses to block in a task that must not, whichever thread runs it.
  */
@@ -30,18 +37,38 @@ public final class NodeCrew {
     /** How long that may go unnoticed if the task hangs. */
     static final long MOST_PATIENCE_MILLIS = 20;
 
+    /** The pause between two checks while the crew grows. A new thread has had the time to become late by then. */
+    private static final long RECHECK_MILLIS = 3;
+
+    static final long SPARE_IDLE_SECONDS = 5;
+
     private static final boolean IS_KNOWN_TO_REACTOR = tellReactor();
 
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger duties = new AtomicInteger();
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private final Scheduler timers;
-    private final List<CrewThread> threads;
+    private final String name;
+    private final int cores;
+    private final long spareIdleNanos;
+    private final List<CrewThread> threads = new CopyOnWriteArrayList<>();
+    private int made; // guarded by this crew
     private volatile boolean started;
 
+    /** The crew of one node. */
     NodeCrew(String name, Scheduler timers) {
+        this(name, timers, 1, Duration.ofSeconds(SPARE_IDLE_SECONDS));
+    }
+
+    /** {@code cores}: so many threads work at a time if short tasks pile up. */
+    NodeCrew(String name, Scheduler timers, int cores, Duration spareIdle) {
+        this.name = name;
         this.timers = timers;
-        threads = List.of(new CrewThread(name + "-1"), new CrewThread(name + "-2"));
+        this.cores = cores;
+        this.spareIdleNanos = spareIdle.toNanos();
+        threads.add(new CrewThread(name + "-1", false));
+        threads.add(new CrewThread(name + "-2", false));
+        made = 2;
     }
 
     /** Early releases of Reactor 3.6 lack the method, and judge a thread by its class alone. */
@@ -108,27 +135,39 @@ public final class NodeCrew {
         started = true;
     }
 
-    /** Wakes a thread for what waits, unless one is at work that will soon come to it. */
+    /** Wakes a thread for what waits, unless enough threads are at work that will soon come to it. */
     private void call() {
         CrewThread asleep = null;
+        int late = 0;
+        int quick = 0;
         for (CrewThread worker : threads) {
             if (worker.sleeps) {
                 asleep = asleep == null ? worker : asleep;
-            } else if (!worker.isLate()) {
-                watch();
-                return;
+            } else if (worker.isLate()) {
+                late++;
+            } else {
+                quick++;
             }
         }
-        if (asleep != null) {
+        boolean areEnough = quick > 0 && quick >= late && (quick >= cores || !hasWaited(PATIENCE_NANOS));
+        if (areEnough || asleep == null) {
+            watch(MOST_PATIENCE_MILLIS);
+        } else {
             LockSupport.unpark(asleep);
         }
     }
 
-    /** The task of the thread that is at work may hang. */
-    private void watch() {
+    /** Whether the next task has waited for so long. */
+    private boolean hasWaited(long nanos) {
+        Task next = tasks.peek();
+        return next != null && System.nanoTime() - next.putNanos > nanos;
+    }
+
+    /** The tasks of the threads that are at work may hang. */
+    private void watch(long millis) {
         if (!isWatched.get() && isWatched.compareAndSet(false, true)) {
             try {
-                timers.schedule(this::checkForHang, MOST_PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+                timers.schedule(this::checkForHang, millis, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException ended) {
                 isWatched.set(false); // the process ends
             }
@@ -138,8 +177,55 @@ public final class NodeCrew {
     private void checkForHang() {
         isWatched.set(false);
         if (!tasks.isEmpty()) {
-            call();
+            try {
+                reinforce();
+            } finally { // the process may have no thread left
+                call();
+            }
         }
+    }
+
+    /**
+     * Doubles the threads at work while most of them hang and tasks wait. If a hundred state machines begin to block at the same moment,
+     * one more thread for each check would keep the other groups waiting for seconds.
+     */
+    private void reinforce() {
+        List<CrewThread> asleep = new ArrayList<>();
+        int late = 0;
+        int quick = 0;
+        for (CrewThread worker : threads) {
+            if (worker.sleeps) {
+                asleep.add(worker);
+            } else if (worker.isLate()) {
+                late++;
+            } else {
+                quick++;
+            }
+        }
+        if (!hasWaited(TimeUnit.MILLISECONDS.toNanos(MOST_PATIENCE_MILLIS) / 2)) {
+            return;
+        }
+        int wanted = late > quick ? late : Math.min(1, cores - quick);
+        asleep.stream().limit(Math.max(0, wanted)).forEach(LockSupport::unpark);
+        if (wanted > 0 && (!asleep.isEmpty() || addThreads(wanted))) {
+            watch(RECHECK_MILLIS);
+        }
+    }
+
+    /** A duty runs one task at a time, so more threads than duties would have nothing to do. */
+    private synchronized boolean addThreads(int wanted) {
+        int added = Math.min(wanted, duties.get() - threads.size());
+        for (int i = 0; i < added; i++) {
+            CrewThread worker = new CrewThread(name + "-" + ++made, true);
+            threads.add(worker);
+            try {
+                worker.start();
+            } catch (Throwable noThread) {
+                threads.remove(worker);
+                throw noThread;
+            }
+        }
+        return added > 0;
     }
 
     private final class Duty implements Scheduler {
@@ -182,14 +268,16 @@ public final class NodeCrew {
         }
     }
 
-    /** One of the two threads. */
+    /** One of the crew's threads. */
     public final class CrewThread extends Thread {
+        private final boolean isSpare;
         private volatile boolean sleeps = true; // until it has begun
         private volatile long begunNanos;
         private volatile @Nullable Duty duty;
 
-        CrewThread(String name) {
+        CrewThread(String name, boolean isSpare) {
             super(name);
+            this.isSpare = isSpare;
             setDaemon(true);
         }
 
@@ -203,19 +291,30 @@ public final class NodeCrew {
 
         @Override
         public void run() {
+            begunNanos = System.nanoTime();
             sleeps = false;
             while (duties.get() > 0) {
                 Task task = tasks.poll();
-                if (task == null) {
-                    sleep();
-                } else {
+                if (task != null) {
                     if (!tasks.isEmpty()) {
-                        watch(); // two tasks may have woken one thread
+                        watch(MOST_PATIENCE_MILLIS); // two tasks may have woken one thread
                     }
                     perform(task);
+                } else if (isSpare && System.nanoTime() - begunNanos > spareIdleNanos) {
+                    leave();
+                    return;
+                } else {
+                    sleep();
                 }
             }
             tasks.clear();
+        }
+
+        private void leave() {
+            threads.remove(this);
+            if (!tasks.isEmpty()) { // a task that came just now may have counted on this thread
+                call();
+            }
         }
 
         private void perform(Task task) {
@@ -243,16 +342,25 @@ public final class NodeCrew {
         private void sleep() {
             sleeps = true; // before the last look, so that a task which is added after it wakes this thread
             if (tasks.isEmpty() && duties.get() > 0) {
-                LockSupport.park(NodeCrew.this);
+                park();
             }
             sleeps = false;
             Thread.interrupted(); // an interrupt must not keep it awake
+        }
+
+        private void park() {
+            if (isSpare) {
+                LockSupport.parkNanos(NodeCrew.this, spareIdleNanos);
+            } else {
+                LockSupport.park(NodeCrew.this);
+            }
         }
     }
 
     private static final class Task implements Disposable {
         private final Duty duty;
         private final Runnable work;
+        private final long putNanos = System.nanoTime();
         private volatile boolean cancelled;
 
         Task(Duty duty, Runnable work) {

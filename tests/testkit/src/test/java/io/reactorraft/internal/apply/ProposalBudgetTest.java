@@ -16,7 +16,7 @@ class ProposalBudgetTest {
 
     @Test
     void overTheCountItRefusesAndRoomComesBack() {
-        ProposalBudget budget = new ProposalBudget(RaftConfig.defaults().withMaxPendingProposals(2));
+        ProposalBudget budget = new ProposalBudget(RaftConfig.defaults().withMaxPendingProposals(2), null);
         assertThat(budget.reserve(1, 1)).isNull();
         assertThat(budget.reserve(1, 1)).isNull();
         assertThat(budget.reserve(1, 1)).hasMessageContaining("maxPendingProposals=2");
@@ -28,7 +28,7 @@ class ProposalBudgetTest {
     @Test
     void overTheBytesItRefusesAndSaysWhenToComeBack() {
         ProposalBudget budget = new ProposalBudget(
-                RaftConfig.defaults().withMaxProposalBytes(100).withMaxPendingBytes(100));
+                RaftConfig.defaults().withMaxProposalBytes(100).withMaxPendingBytes(100), null);
         assertThat(budget.reserve(1, 60)).isNull();
         RaftException.Overloaded refused = Objects.requireNonNull(budget.reserve(1, 60));
         assertThat(refused).hasMessageContaining("maxPendingBytes=100");

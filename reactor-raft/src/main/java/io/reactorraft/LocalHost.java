@@ -1,0 +1,130 @@
+package io.reactorraft;
+
+import static io.reactorraft.BuilderChecks.refuse;
+
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.SafeMetrics;
+import io.reactorraft.internal.node.HostedNodes;
+import io.reactorraft.spi.LogStore;
+import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.spi.RaftSchedulers;
+import io.reactorraft.spi.SnapshotStore;
+import io.reactorraft.spi.Transport;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/** The host behind the API. It owns the transport and the stores, and gives them to the builder of each node. */
+final class LocalHost implements RaftHost {
+    private final Settings settings;
+    private final Transport transport;
+    private final LogStore log;
+    private final SnapshotStore snapshots;
+    private final RaftMetrics metrics;
+    private final HostedNodes nodes;
+    private final Mono<Void> stop;
+
+    /** {@code ofEachNode}: what the builder of each node is told, beside the other settings. */
+    record Settings(
+            String id,
+            String clusterId,
+            Path dataDir,
+            long maxPendingBytes,
+            List<Consumer<RaftNodeBuilder<?, ?>>> ofEachNode) {}
+
+    LocalHost(Settings settings, Transport transport, LogStore log, SnapshotStore snapshots, RaftMetrics metrics) {
+        this.settings = settings;
+        this.transport = transport;
+        this.log = log;
+        this.snapshots = snapshots;
+        this.metrics = metrics;
+        this.nodes = new HostedNodes(settings.id, settings.maxPendingBytes);
+        this.stop = Flux.concatDelayError(
+                        nodes.stop(),
+                        Mono.defer(transport::close),
+                        Mono.defer(snapshots::close),
+                        Mono.defer(log::close))
+                .then()
+                .cache();
+    }
+
+    @Override
+    public <C, R> RaftNodeBuilder<C, R> group(String groupId, StateMachine<C, R> stateMachine) {
+        return hosted(groupId, RaftNode.builder(settings.id, stateMachine));
+    }
+
+    @Override
+    public RaftNodeBuilder<Void, Void> group(String groupId) {
+        return hosted(groupId, RaftNode.builder(settings.id));
+    }
+
+    private <C, R> RaftNodeBuilder<C, R> hosted(String groupId, RaftNodeBuilder<C, R> node) {
+        settings.ofEachNode.forEach(setting -> setting.accept(node));
+        return node.groupId(groupId)
+                .clusterId(settings.clusterId)
+                .dataDir(settings.dataDir)
+                .transport(transport)
+                .logStore(log)
+                .snapshotStore(snapshots)
+                .metrics(metrics)
+                .hostedBy(this::create);
+    }
+
+    private <C, R> RaftNode<C, R> create(
+            NodeSettings node,
+            NodeServices services,
+            StateMachine<C, R> stateMachine,
+            Map<String, StateMachine<?, ?>> parts,
+            @Nullable Scheduler signals) {
+        String ofTheHost = "is the same for all groups of a host: set it on RaftHost.builder(...)";
+        refuse(!node.clusterId().equals(settings.clusterId), "clusterId(...)", ofTheHost);
+        refuse(!node.dataDir().equals(settings.dataDir), "dataDir(...)", ofTheHost);
+        refuse(services.transport() != transport, "transport(...)", ofTheHost);
+        refuse(services.log() != log || services.ownsLog(), "logStore(...)", ofTheHost);
+        refuse(services.snapshots() != snapshots, "snapshotStore(...)", ofTheHost);
+        long largest = node.config().maxProposalBytes();
+        refuse(
+                largest > settings.maxPendingBytes / 2,
+                "maxProposalBytes=" + largest,
+                "is more than half of the host's maxPendingBytes=" + settings.maxPendingBytes);
+        return nodes.create(node, services, stateMachine, parts, signals);
+    }
+
+    @Override
+    public Mono<SortedSet<String>> groups() {
+        return open().then(Mono.fromSupplier(() -> Collections.unmodifiableSortedSet(new TreeSet<>(log.groups()))))
+                .publishOn(RaftSchedulers.blocking());
+    }
+
+    @Override
+    public Mono<Void> delete(String groupId) {
+        // The log goes first: a snapshot that no mark names is removed at the next start, but a mark without its snapshot is damage.
+        Mono<Void> deletion =
+                open().then(Mono.defer(() -> log.delete(groupId))).then(Mono.defer(() -> snapshots.delete(groupId)));
+        return nodes.delete(groupId, deletion).publishOn(RaftSchedulers.blocking());
+    }
+
+    /** Both stores open once, whoever asks first. */
+    private Mono<Void> open() {
+        return Mono.defer(() -> {
+                    nodes.requireNotStopped();
+                    log.measure(SafeMetrics.of(metrics));
+                    return log.open(settings.dataDir, settings.clusterId, settings.id);
+                })
+                .flatMap(owner -> snapshots.open(settings.dataDir, owner, log));
+    }
+
+    @Override
+    public Mono<Void> stop() {
+        return stop.publishOn(RaftSchedulers.blocking());
+    }
+}

@@ -1,0 +1,25 @@
+package io.reactorraft.internal.context;
+
+import java.util.function.LongSupplier;
+
+/**
+ * What a node gets of the memory of its host.
+ *
+ * @param proposals for proposals of this node that wait for their result
+ * @param forwarded for proposals of other members that wait for their result
+ * @param appends for entries that a leader has sent, and that are not durable yet
+ * @param applyingBytes how many bytes of entries may wait for the state machine; it changes with the number of groups
+ */
+public record HostShare(
+        SharedBudget.Account proposals,
+        SharedBudget.Account forwarded,
+        SharedBudget.Account appends,
+        LongSupplier applyingBytes) {
+
+    /** The node has ended, and gives back whatever it still holds. */
+    public void close() {
+        proposals.close();
+        forwarded.close();
+        appends.close();
+    }
+}
