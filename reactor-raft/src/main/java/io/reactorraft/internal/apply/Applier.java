@@ -44,16 +44,14 @@ import reactor.core.publisher.Sinks;
  */
 public final class Applier<C, R> {
 
-    /** Bytes of entries that are read from the log at once, if they are no longer in memory. */
-    static final long MAX_READ_BYTES = 4L << 20;
-
     private final NodeSettings settings;
     private final EntryApplication<R> application;
     private final ReplicatedState state;
     private final SerialQueue queue;
     private final NodeContext node;
     private final AppendedProposals<R> appended;
-    private final HeldReads reads = new HeldReads();
+    private volatile @Nullable RaftException cutOff; // why the application is called no more
+    private final HeldReads reads = new HeldReads(() -> cutOff);
     private final ArrayDeque<ApplierJob> jobs = new ArrayDeque<>();
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private final TaskWatchdog watchdog;
@@ -200,7 +198,7 @@ public final class Applier<C, R> {
      */
     private void applyNext() {
         ApplierJob job;
-        while (stages.now() == ApplierStage.APPLYING && (job = jobs.peek()) != null) {
+        while (stages.now() == ApplierStage.APPLYING && cutOff == null && (job = jobs.peek()) != null) {
             run(job);
         }
     }
@@ -219,7 +217,7 @@ public final class Applier<C, R> {
     }
 
     private void report(ApplierJob job, List<Entry> changes) {
-        if (!job.isRepeated) {
+        if (!job.isRepeated && cutOff == null) {
             listener().applied(job.work.last(), changes, view.roster());
         }
     }
@@ -230,7 +228,7 @@ public final class Applier<C, R> {
 
     private void readRange(ApplierJob job) {
         long from = Math.max(job.work.first(), state.index() + 1);
-        stages.await(ApplierStage.READING, read(node, from, job.work.last()), entries -> {
+        stages.await(ApplierStage.READING, CommittedEntries.read(node, from, job.work.last()), entries -> {
             if (entries.isEmpty()) {
                 fail(new IllegalStateException(
                         "the log holds no entry " + (state.index() + 1) + ", which is committed"));
@@ -240,11 +238,6 @@ public final class Applier<C, R> {
             job.goOnWith(entries);
             applyNext();
         });
-    }
-
-    /** Reads the first of these committed entries. */
-    static Mono<List<Entry>> read(NodeContext node, long from, long last) {
-        return node.services().log().read(node.groupId(), from, last + 1, MAX_READ_BYTES);
     }
 
     private void fail(Throwable error) {
@@ -259,7 +252,7 @@ public final class Applier<C, R> {
         }
         long begin = node.nanoTime();
         boolean beginsBatch = true;
-        while (job.hasNext()) {
+        while (job.hasNext() && cutOff == null) {
             boolean isFirstCommand = rewind.saveBeforeFirstCommand(job.peek());
             if ((beginsBatch || isFirstCommand)
                     && skipping.looksAhead(job.peek().getIndex(), job.work.last())) {
@@ -271,7 +264,7 @@ public final class Applier<C, R> {
             try {
                 applyOne(entry, job.changes);
             } catch (Throwable failure) { // this replica must not go past the entry, whatever the reason
-                if (failure instanceof LinkageError) { // the program is incomplete, and no entry is to blame
+                if (failure instanceof LinkageError || cutOff != null) { // no entry is to blame
                     fail(failure);
                 } else {
                     halt(job, entry, failure);
@@ -284,7 +277,7 @@ public final class Applier<C, R> {
         long took = node.nanoTime() - begin;
         renewView();
         node.record(Metric.APPLY_DURATION, took);
-        return true;
+        return cutOff == null;
     }
 
     private void halt(ApplierJob job, Entry entry, Throwable failure) {
@@ -329,7 +322,7 @@ public final class Applier<C, R> {
 
     /** Captures the state; null if there is none to capture just now. Apply thread. */
     public ReplicatedState.@Nullable Captured capture() {
-        return mayCapture() && !isRewound() ? state.capture(settings.groupId()) : null;
+        return mayCapture() && !isRewound() && cutOff == null ? state.capture(settings.groupId()) : null;
     }
 
     /** Runs the task between two batches. */
@@ -455,7 +448,7 @@ public final class Applier<C, R> {
     }
 
     /**
-     * Ends the applier: it finishes the current task, forgets entries that wait, and fails reads that wait for an
+     * Ends the applier: it finishes what it was given so far, unless it is {@link #cutOff}, and fails reads that wait for an
      * index. Completes on the apply thread, whether or not anybody subscribes.
      */
     public Mono<Void> end(RaftException why) {
@@ -468,6 +461,12 @@ public final class Applier<C, R> {
         });
         queue.end(done::tryEmitEmpty);
         return done.asMono();
+    }
+
+    /** Applies no further entry and runs no further query, however many wait. Completes once the running call has returned. */
+    public Mono<Void> cutOff(RaftException why) {
+        cutOff = why;
+        return Mono.create(idle -> queue.post(idle::success));
     }
 
     /**

@@ -169,13 +169,10 @@ public final class EntryApplication<R> {
     }
 
     private <T> R apply(Machine<T, R> machine, Entry entry, Payload payload, int version) {
-        return machine.state()
-                .apply(new Committed<>(
-                        entry.getTerm(),
-                        entry.getIndex(),
-                        Instant.ofEpochMilli(shared.timeMillis()),
-                        version,
-                        machine.commands().decode(payload.getBody().asReadOnlyByteBuffer())));
+        T command = machine.commands().decode(payload.getBody().asReadOnlyByteBuffer());
+        machines.calls().check(); // the codec may have hung until after the stop
+        Instant time = Instant.ofEpochMilli(shared.timeMillis());
+        return machine.state().apply(new Committed<>(entry.getTerm(), entry.getIndex(), time, version, command));
     }
 
     /** Applies a command of a session, unless it was applied before: then its retry gets the same answer. */

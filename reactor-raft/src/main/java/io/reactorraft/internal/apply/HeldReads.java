@@ -4,12 +4,20 @@ import io.reactorraft.RaftException;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Confirmed reads that wait until this node has applied their index. Apply thread, but for the count. */
 final class HeldReads {
     private final ArrayDeque<ReadBatch> waiting = new ArrayDeque<>();
     private final AtomicInteger count = new AtomicInteger();
+    private final Supplier<@Nullable RaftException> refusal;
     private long first = Long.MAX_VALUE; // until the disk was read
+
+    /** {@code refusal} says why no query may run any more, or gives null. */
+    HeldReads(Supplier<@Nullable RaftException> refusal) {
+        this.refusal = refusal;
+    }
 
     /** Reads that were handed over and are still held, answered or not. Any thread. */
     int count() {
@@ -39,7 +47,7 @@ final class HeldReads {
             if (next.index() <= applied) {
                 each.remove();
                 forget(next);
-                next.answer(applied);
+                next.answer(applied, refusal);
             }
         }
     }

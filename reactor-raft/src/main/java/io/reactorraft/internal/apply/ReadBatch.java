@@ -1,8 +1,11 @@
 package io.reactorraft.internal.apply;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.internal.threads.NodeCrew;
 import io.reactorraft.internal.threads.SerialQueue;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads that were confirmed together. They are answered one after another, once their index is applied. One task tells all
@@ -33,10 +36,15 @@ public final class ReadBatch {
         return reads;
     }
 
-    /** Apply thread. */
-    void answer(long applied) {
+    /** Apply thread. Once {@code refusal} gives an error, the remaining reads fail with it, and their queries do not run. */
+    void answer(long applied, Supplier<@Nullable RaftException> refusal) {
         for (int i = 0; i < reads.size(); i++) {
-            reads.get(i).answer(applied);
+            RaftException refused = refusal.get();
+            if (refused == null) {
+                reads.get(i).answer(applied);
+            } else {
+                reads.get(i).fail(refused);
+            }
             answered = i + 1;
             if (told == i) { // else the task that tells of those before it comes to this one, too
                 signals.post(this::tell);

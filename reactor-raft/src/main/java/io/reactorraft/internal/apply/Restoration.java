@@ -106,7 +106,10 @@ public final class Restoration {
                         delivery -> state.restore(
                                         snapshot,
                                         content.publishOn(delivery, BUFFERS_AHEAD)
-                                                .doOnNext(buffer -> applyThread.progressed()),
+                                                .doOnNext(buffer -> {
+                                                    state.machines().calls().check();
+                                                    applyThread.progressed();
+                                                }),
                                         delivery)
                                 .subscribeOn(delivery),
                         SnapshotDelivery::dispose)

@@ -109,7 +109,7 @@ final class Skipping {
         if (from > last) {
             return false;
         }
-        stages.await(ApplierStage.READING, Applier.read(node, from, last), entries -> {
+        stages.await(ApplierStage.READING, CommittedEntries.read(node, from, last), entries -> {
             lookedAheadTo =
                     entries.isEmpty() ? last : entries.get(entries.size() - 1).getIndex();
             entries.forEach(this::leaveOutWhatIsUndoneBy);
@@ -166,7 +166,7 @@ final class Skipping {
             }
             rewind(appliedHere);
         } else if (durable > search.searchedTo()) {
-            stages.await(ApplierStage.SEARCHING, Applier.read(node, search.searchedTo() + 1, durable), this::searched);
+            stages.await(ApplierStage.SEARCHING, CommittedEntries.read(node, search.searchedTo() + 1, durable), this::searched);
         }
     }
 

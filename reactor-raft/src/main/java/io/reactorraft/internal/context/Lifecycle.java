@@ -1,5 +1,6 @@
 package io.reactorraft.internal.context;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.Ending;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.threads.NodeThreads;
@@ -7,7 +8,9 @@ import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -56,6 +59,8 @@ public final class Lifecycle {
     private final Sinks.Empty<Void> started = Sinks.empty();
     private final Sinks.Empty<Void> ready = Sinks.empty();
     private final Sinks.One<Ending> closed = Sinks.one();
+    private final List<Alarm> leftBehind = new CopyOnWriteArrayList<>();
+    private final LogFence logFence = new LogFence();
     private volatile Ending ending = Ending.STOPPED;
 
     /**
@@ -91,6 +96,24 @@ public final class Lifecycle {
         if (thrown instanceof Error) {
             fail(thrown);
         }
+    }
+
+    /** What keeps this node from a shared log after its end. */
+    public LogFence logFence() {
+        return logFence;
+    }
+
+    /** The end does not wait for this work any longer. Says so in the log, and by an alarm until the work is over. */
+    public void leaveBehind(Alarm.Kind kind, String message, Mono<Void> work) {
+        Alarm alarm = new Alarm(kind, message);
+        leftBehind.add(alarm);
+        LOG.warn("{} {}", name, message);
+        work.onErrorComplete().subscribe(nothing -> {}, impossible -> {}, () -> leftBehind.remove(alarm));
+    }
+
+    /** What the end has left behind, and is still not over. */
+    public List<Alarm> leftBehind() {
+        return List.copyOf(leftBehind);
     }
 
     public State state() {
@@ -253,7 +276,10 @@ public final class Lifecycle {
      */
     private void finish() {
         Runnable late = () -> {
-            LOG.warn("{} has stopped, but a subscriber blocks the thread that signals; it is left behind", name);
+            leaveBehind(
+                    Alarm.Kind.SUBSCRIBER_BLOCKS,
+                    "has stopped, but a subscriber blocks the thread that signals; it is left behind",
+                    Mono.create(free -> signals.post(free::success)));
             RaftSchedulers.offTimers().schedule(this::tellOfTheEnd);
         };
         Disposable watch = threads.timers().schedule(late, patience.toNanos(), TimeUnit.NANOSECONDS);

@@ -29,6 +29,7 @@ final class NodeStart<C, R> implements Disposable {
     private final NodeRecovery recovery;
     private final Ticker ticker;
     private final Disposable.Composite running = Disposables.composite();
+    private final Disposable.Swap attached = Disposables.swap();
     private volatile boolean searches;
     private @Nullable TickWork ticks; // on the loop's thread
 
@@ -49,6 +50,7 @@ final class NodeStart<C, R> implements Disposable {
         // Most clusters keep the default name, and a process may run nodes of several.
         String group = settings.clusterId() + '/' + settings.groupId() + settings.members();
         parts.applier().machines().take(group, settings.logPrefix());
+        attached.update(node.services().log().attach(node.groupId()));
         running.add(ticker);
         ticker.begin();
         return recovery.open().then(Mono.defer(() -> recovery.isToFindItsGroup() ? findGroup() : restoreAndBegin()));
@@ -98,6 +100,11 @@ final class NodeStart<C, R> implements Disposable {
         }
         parts.reads().tickBeforeStart();
         ticker.await(1);
+    }
+
+    /** Tells the log that the group has no node any more. The last step of a stop, whatever hangs. */
+    void detach() {
+        attached.dispose();
     }
 
     /** Ends what the start has begun. */

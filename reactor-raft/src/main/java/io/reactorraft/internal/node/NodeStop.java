@@ -1,7 +1,9 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.Alarm;
 import io.reactorraft.RaftException;
 import io.reactorraft.Role;
+import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.members.PlannedStop;
@@ -19,7 +21,10 @@ import reactor.core.publisher.Sinks;
  *
  * <p>A member of a self-managing group also gives its vote away, and has itself removed ({@link PlannedStop}).
  *
- * <p>A step that hangs is left behind. Nothing here waits on the loop, the apply thread or the signal worker: any of them may be what
+ * <p>The state machines may finish their work while the loop stops. After that no call to them begins, and the stop waits for the running
+ * call while it closes the rest. These last steps may use the grace that earlier steps have left.
+ *
+ * <p>A step that hangs is left behind, with a warning and an alarm. Nothing here waits on the loop, the apply thread or the signal worker: any of them may be what
  * hangs.
  */
 final class NodeStop {
@@ -27,6 +32,12 @@ final class NodeStop {
 
     /** Shares of the grace before the loop stops. If leaving a self-managing group takes more, the later steps get half their time. */
     private static final int SHARES_TO_LEAVE = 3;
+
+    /** No step goes beyond its own share after so many shares. The other two are for the last work, and for the signals of the end. */
+    private static final int SHARES_TO_CLOSE = 7;
+
+    /** The same for a member of a self-managing group, whose port, snapshots and log are closed after its stop. */
+    private static final int SHARES_TO_CLOSE_MEMBER = 3;
 
     private final NodeContext node;
     private final NodeComponents<?, ?> parts;
@@ -54,18 +65,72 @@ final class NodeStop {
         Mono<Void> leave = node.lifecycle().hasFailed() ? Mono.empty() : leave();
         return run(leave, Mono.defer(this::endParts).subscribeOn(node.threads().loop()))
                 .then(node.settings().isSelfManaged() ? Mono.fromRunnable(parts.status()::forgetPeers) : Mono.empty())
+                .then(Mono.fromRunnable(start::detach))
                 .then(Mono.fromRunnable(parts.applier().machines()::end));
     }
 
     /** Whatever becomes of {@code leave}, everybody is told, and port and log are closed. */
     Mono<Void> run(Mono<Void> leave, Mono<Void> endParts) {
-        NodeServices services = node.services();
+        long begun = node.nanoTime();
         // Cached: everyone who waits is told even if that takes longer than this stop can wait.
+        Mono<Void> ended = endParts.cache();
         return leave.onErrorResume(this::leaveAtOnce)
-                .then(within(1, endParts.cache()))
-                .then(services.ownsTransport() ? within(1, Mono.defer(services.transport()::close)) : Mono.empty())
-                .then(services.ownsSnapshots() ? within(1, Mono.defer(services.snapshots()::close)) : Mono.empty())
-                .then(services.ownsLog() ? within(2, Mono.defer(services.log()::close)) : Mono.empty());
+                .then(within(1, ended))
+                .then(Mono.defer(() -> Mono.when(endCalls(begun, ended), close(begun))));
+    }
+
+    private Mono<Void> endCalls(long begun, Mono<Void> ended) {
+        Lifecycle lifecycle = node.lifecycle();
+        Mono<Void> applied = parts.applier().cutOff(lifecycle.why());
+        // The state machines of a self-managing group go on to the next membership.
+        Mono<Void> read = node.settings().isSelfManaged()
+                ? Mono.empty()
+                : parts.applier().machines().calls().close(lifecycle::why);
+        Duration patience = patience(begun, 1, 0);
+        return Mono.when(
+                ended.timeout(patience, node.threads().timers()).onErrorComplete(), // a late loop tells those who wait
+                orLeaveBehind(
+                        Mono.when(applied, read),
+                        patience,
+                        Alarm.Kind.SLOW_APPLY,
+                        "has stopped while a call to a state machine, or a query, has not returned. Do not close what"
+                                + " that call uses while this alarm lasts"));
+    }
+
+    private Mono<Void> close(long begun) {
+        NodeServices services = node.services();
+        Mono<Void> port = services.ownsTransport() ? Mono.defer(services.transport()::close) : Mono.empty();
+        Mono<Void> snapshots = services.ownsSnapshots() ? Mono.defer(services.snapshots()::close) : Mono.empty();
+        Mono<Void> log = services.ownsLog()
+                ? Mono.defer(services.log()::close)
+                : node.lifecycle().logFence().close();
+        return Mono.defer(() -> orWarn(port, patience(begun, 1, 3), "its port"))
+                .then(Mono.defer(() -> orWarn(snapshots, patience(begun, 1, 2), "its snapshots")))
+                .then(Mono.defer(() -> orLeaveBehind(
+                        log,
+                        patience(begun, 2, 0),
+                        Alarm.Kind.DISK_STALLED,
+                        "has stopped while its log in " + node.settings().dataDir() + " is still busy. Start no other"
+                                + " node on it while this alarm lasts")));
+    }
+
+    /** The step's own shares, or else all that is left but the shares of the later steps. */
+    private Duration patience(long begun, int own, int later) {
+        int shares = node.settings().isSelfManaged() ? SHARES_TO_CLOSE_MEMBER : SHARES_TO_CLOSE;
+        Duration left = share(shares - later).minusNanos(node.nanoTime() - begun);
+        return left.compareTo(ownTime(own)) > 0 ? left : ownTime(own);
+    }
+
+    private Mono<Void> orWarn(Mono<Void> closing, Duration patience, String what) {
+        Runnable warn = () -> LOG.warn("{} does not wait for {} to close", node.settings().logPrefix(), what);
+        return closing.onErrorComplete()
+                .timeout(patience, Mono.fromRunnable(warn), node.threads().timers());
+    }
+
+    private Mono<Void> orLeaveBehind(Mono<Void> step, Duration patience, Alarm.Kind kind, String message) {
+        Mono<Void> once = step.onErrorComplete().cache();
+        Runnable leave = () -> node.lifecycle().leaveBehind(kind, message, once);
+        return once.timeout(patience, Mono.fromRunnable(leave), node.threads().timers());
     }
 
     private Mono<Void> leave() {
@@ -140,10 +205,12 @@ final class NodeStop {
     }
 
     Mono<Void> within(int shares, Mono<Void> step) {
-        return Mono.defer(() -> step.timeout(
-                        share(shares).dividedBy(isShortOfTime ? 2 : 1),
-                        node.threads().timers()))
+        return Mono.defer(() -> step.timeout(ownTime(shares), node.threads().timers()))
                 .onErrorComplete();
+    }
+
+    private Duration ownTime(int shares) {
+        return share(shares).dividedBy(isShortOfTime ? 2 : 1);
     }
 
     private Duration share(int shares) {

@@ -43,7 +43,7 @@ import reactor.core.publisher.Sinks;
  *       never cost more writing than the log;
  *   <li>when that log has {@link RaftConfig#snapshotEntries}, if that is set;
  *   <li>when an entry was passed over, so that a corrected state machine never meets it again and applies it;
- *   <li>when other groups share the log, and this one keeps too many of its files;
+ *   <li>when other groups share the log, and this one keeps too many of its files, or the log is near its budget;
  *   <li>when a temporary log has filled its disk;
  *   <li>when a follower needs one, or the latest one cannot be read;
  *   <li>when somebody asks.
@@ -75,6 +75,7 @@ public final class SnapshotTaker {
     private final Disposable.Swap work = Disposables.swap();
     private volatile String unreadable = "";
     private final SnapshotAlarm alarm;
+    private final SharedLog shared;
     private final boolean isTemporary;
     private final LogTail tail = new LogTail();
     private volatile long tidiedBytes; // of the log, when the latest snapshot that has shortened it was captured
@@ -104,6 +105,7 @@ public final class SnapshotTaker {
         this.applier = applier;
         this.isTemporary = services.log().isTemporary();
         this.alarm = new SnapshotAlarm(settings.config().slowApply());
+        this.shared = new SharedLog(services.log(), settings.groupId());
         this.transfers = new SnapshotTransfers(
                 settings, services, node::nanoTime, () -> applier.view().logBytes(), new SnapshotTransfers.Report() {
                     @Override
@@ -125,6 +127,10 @@ public final class SnapshotTaker {
 
     /** Why the log grows, members cannot be brought up to date, or no entry can be skipped. Any thread. */
     public List<Alarm> alarms() {
+        return shared.withAlarm(ownAlarms());
+    }
+
+    private List<Alarm> ownAlarms() {
         UnderWay now = underWay.get();
         List<Alarm> ofOwn = alarm.alarms(now == null ? null : now.progressNanos.get(), node.nanoTime());
         if (!ofOwn.isEmpty()) {
@@ -210,6 +216,8 @@ public final class SnapshotTaker {
         long latest = last.snapshot.getIndex();
         boolean isWanted = core.wantsSnapshot() && applier.view().index() > latest;
         if (isWanted || (applier.view().skippedIndex() > latest && !isBehindTheMark())) {
+            start(settings.config().electionTimeout());
+        } else if (shared.wantsSnapshot(applier.view().index()) && applier.mayCapture() && !isBehindTheMark()) {
             start(settings.config().electionTimeout());
         } else if (keepsOthersFiles() && applier.mayCapture() && !isBehindTheMark()) {
             start(settings.config().snapshotPause());
@@ -390,6 +398,7 @@ public final class SnapshotTaker {
         long unneeded = isTemporary ? tail.cut(newest.logBytes, newest.snapshot.getSizeBytes()) : older;
         long needed = keepsOthersFiles() ? newest.snapshot.getIndex() : Math.min(unneeded, keep);
         long upTo = mustMakeRoom() ? newest.snapshot.getIndex() : Math.min(needed, heldForTransfers(newest));
+        upTo = shared.compactTo(upTo, newest.snapshot.getIndex());
         return upTo > 0 ? services.log().compact(settings.groupId(), upTo) : Mono.empty();
     }
 

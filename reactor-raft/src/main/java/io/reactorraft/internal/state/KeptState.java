@@ -1,6 +1,5 @@
 package io.reactorraft.internal.state;
 
-import io.reactorraft.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +13,14 @@ import reactor.core.publisher.Mono;
  * <p><b>Threads.</b> Apply thread, but for {@link #failureFor} and {@link #awaitFor}.
  */
 public final class KeptState {
-    private final StateMachine<?, ?> machine;
+    private final PartState part;
     private volatile @Nullable Mono<List<ByteBuffer>> kept;
     private volatile @Nullable Throwable failure;
     private volatile long neededUpTo = -1;
     private volatile @Nullable Runnable dueKeep;
 
-    KeptState(StateMachine<?, ?> machine) {
-        this.machine = machine;
+    KeptState(PartState part) {
+        this.part = part;
     }
 
     /**
@@ -36,10 +35,7 @@ public final class KeptState {
         }
         Mono<List<ByteBuffer>> captured;
         try {
-            captured = machine.snapshot(version)
-                    .map(ReplicatedState::copy)
-                    .collectList()
-                    .cache();
+            captured = part.capture(version).collectList().cache();
         } catch (RuntimeException | Error failed) {
             captured = Mono.error(failed);
         }
@@ -69,7 +65,7 @@ public final class KeptState {
         return kept == null
                 ? Mono.error(new IllegalStateException(
                         "the snapshot is from before the group had " + whose + ": restart this member"))
-                : buffers().then(Mono.defer(() -> machine.restore(buffers())));
+                : buffers().then(Mono.defer(() -> part.state().restore(buffers())));
     }
 
     /**
@@ -77,7 +73,8 @@ public final class KeptState {
      * restore} may then change nothing. So the state of a new state machine is kept after an empty snapshot, and replaces later empty ones.
      */
     Mono<Void> load(SnapshotContent content, boolean isNew, int version, long index) {
-        return machine.restore(content.ofStateMachine().switchIfEmpty(buffers().onErrorComplete()))
+        return part.state()
+                .restore(content.ofStateMachine().switchIfEmpty(buffers().onErrorComplete()))
                 .then(content.wasRead())
                 .doOnNext(end -> {
                     if (isNew && content.isEmpty()) {

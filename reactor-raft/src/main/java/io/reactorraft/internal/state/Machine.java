@@ -12,8 +12,8 @@ import io.reactorraft.proto.Payload;
  */
 public record Machine<C, R>(String part, StateMachine<C, R> state, Codec<C> commands, Codec<R> results) {
 
-    static <C, R> Machine<C, R> of(String part, StateMachine<C, R> state) {
-        return new Machine<>(part, state, state.commandCodec(), state.resultCodec());
+    static <C, R> Machine<C, R> of(String part, StateMachine<C, R> state, ApplicationCalls calls) {
+        return new Machine<>(part, state, calls.guard(state.commandCodec()), calls.guard(state.resultCodec()));
     }
 
     /** The entry of a command, but for what the leader stamps. */

@@ -21,15 +21,16 @@ import reactor.core.scheduler.Scheduler;
  * <p><b>Threads.</b> Any.
  */
 public final class Machines<C, R> {
+    private final ApplicationCalls calls = new ApplicationCalls();
     private final Machine<C, R> own;
     private final PartState application;
     private final SortedMap<String, PartState> parts = new TreeMap<>();
     private final Program program;
 
     public Machines(StateMachine<C, R> own, Map<String, StateMachine<?, ?>> parts) {
-        this.own = Machine.of("", own);
-        this.application = new PartState(this.own);
-        parts.forEach((name, part) -> this.parts.put(name, new PartState(Machine.of(name, part))));
+        this.own = Machine.of("", own, calls);
+        this.application = new PartState(this.own, calls);
+        parts.forEach((name, part) -> this.parts.put(name, new PartState(Machine.of(name, part, calls), calls)));
         List<Part> known = this.parts.values().stream()
                 .map(part -> Part.newBuilder()
                         .setName(part.name())
@@ -46,6 +47,11 @@ public final class Machines<C, R> {
     /** One state machine, and no parts. */
     public static <C, R> Machines<C, R> of(StateMachine<C, R> own) {
         return new Machines<>(own, Map.of());
+    }
+
+    /** The gate that every call of these state machines passes. */
+    public ApplicationCalls calls() {
+        return calls;
     }
 
     public Machine<C, R> own() {
@@ -155,9 +161,9 @@ public final class Machines<C, R> {
 
     /** The highest {@link StateMachine#awaitedIndex}. Apply thread. */
     public long awaitedIndex() {
-        long highest = application.machine().state().awaitedIndex();
+        long highest = application.state().awaitedIndex();
         for (PartState part : parts()) {
-            highest = Math.max(highest, part.machine().state().awaitedIndex());
+            highest = Math.max(highest, part.state().awaitedIndex());
         }
         return highest;
     }

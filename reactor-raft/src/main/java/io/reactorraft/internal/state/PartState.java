@@ -21,6 +21,7 @@ import reactor.core.publisher.Mono;
  */
 public final class PartState {
     private final Machine<?, ?> machine;
+    private final ApplicationCalls calls;
     private final int knownVersion;
     private final KeptState first;
     private final KeptState afterEmptySnapshot;
@@ -29,15 +30,22 @@ public final class PartState {
     private boolean hasCommands;
     private long commands;
 
-    PartState(Machine<?, ?> machine) {
+    PartState(Machine<?, ?> machine, ApplicationCalls calls) {
         this.machine = machine;
+        this.calls = calls;
         this.knownVersion = Math.max(RuntimeState.FIRST_RULES, machine.state().version());
-        this.first = new KeptState(machine.state());
-        this.afterEmptySnapshot = new KeptState(machine.state());
+        this.first = new KeptState(this);
+        this.afterEmptySnapshot = new KeptState(this);
     }
 
     public Machine<?, ?> machine() {
         return machine;
+    }
+
+    /** The state machine, for one call. Throws once the node has stopped. */
+    StateMachine<?, ?> state() {
+        calls.check();
+        return machine.state();
     }
 
     public String name() {
@@ -132,17 +140,16 @@ public final class PartState {
 
     void timeSetBack(Instant time) {
         isUsed = true;
-        machine.state().timeSetBack(time);
+        state().timeSetBack(time);
     }
 
     void begunAnew(int version) {
         isUsed = true;
-        machine.state().begunAnew(version);
+        state().begunAnew(version);
     }
 
     Flux<ByteBuffer> capture(int version) {
-        return machine.state()
-                .snapshot(Math.max(RuntimeState.FIRST_RULES, version))
+        return calls.guard(state().snapshot(Math.max(RuntimeState.FIRST_RULES, version)))
                 .map(ReplicatedState::copy);
     }
 

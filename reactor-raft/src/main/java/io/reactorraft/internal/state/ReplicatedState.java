@@ -183,7 +183,7 @@ public final class ReplicatedState {
 
     public Captured capture(String groupId) {
         Flux<ByteBuffer> ofMachine = application.capture(runtime.rulesVersion());
-        List<Flux<ByteBuffer>> ofParts = captureParts();
+        List<Flux<ByteBuffer>> ofParts = captureParts(ofMachine);
         GroupState.Builder group =
                 runtime.capture().setStateVersion(application.stateVersion()).setHadCommands(application.hasCommands());
         group.getPartsBuilderList()
@@ -201,8 +201,7 @@ public final class ReplicatedState {
                 .setConfState(roster.confState())
                 .setGroup(group)
                 .build();
-        Flux<ByteBuffer> content =
-                Flux.defer(() -> pieces(sessions)).concatWith(SnapshotContent.join(ofParts, ofMachine));
+        Flux<ByteBuffer> content = CapturedStates.content(Flux.defer(() -> pieces(sessions)), ofParts, ofMachine);
         return new Captured(metadata, content, bytes);
     }
 
@@ -237,12 +236,18 @@ public final class ReplicatedState {
         index = outline.getIndex();
     }
 
-    /** What the parts write, in the order of their names. */
-    private List<Flux<ByteBuffer>> captureParts() {
+    /** What the parts write, in the order of their names. If a part fails, those before it release what they have captured. */
+    private List<Flux<ByteBuffer>> captureParts(Flux<ByteBuffer> ofApplication) {
         List<Flux<ByteBuffer>> captured = new ArrayList<>();
-        runtime.parts()
-                .forEach((name, version) ->
-                        captured.add(machines.part(name, version).capture(version)));
+        try {
+            runtime.parts()
+                    .forEach((name, version) ->
+                            captured.add(machines.part(name, version).capture(version)));
+        } catch (RuntimeException | Error failed) {
+            CapturedFlux.release(ofApplication);
+            captured.forEach(CapturedFlux::release);
+            throw failed;
+        }
         return captured;
     }
 

@@ -76,7 +76,7 @@ class ReadBatchTest {
     @Test
     void oneTaskTellsAll() {
         ReadBatch batch = new ReadBatch(1, List.of(new Read(1), new Read(2)), signals);
-        batch.answer(1);
+        batch.answer(1, () -> null);
         assertThat(batch.isAnswered()).isTrue();
         assertThat(ofSignalThread).hasSize(1);
         runSignalThread();
@@ -92,7 +92,7 @@ class ReadBatchTest {
                 super.answer(index);
             }
         };
-        new ReadBatch(1, List.of(new Read(1), slow, new Read(3)), signals).answer(1);
+        new ReadBatch(1, List.of(new Read(1), slow, new Read(3)), signals).answer(1, () -> null);
         runSignalThread();
         assertThat(events).containsExactly("answered 1", "told 1", "answered 2", "answered 3", "told 2", "told 3");
     }
@@ -105,7 +105,7 @@ class ReadBatchTest {
                 throw new IllegalStateException("on purpose");
             }
         };
-        new ReadBatch(1, List.of(throwing, new Read(2)), signals).answer(1);
+        new ReadBatch(1, List.of(throwing, new Read(2)), signals).answer(1, () -> null);
         runSignalThread();
         assertThat(events).containsExactly("answered 1", "answered 2", "told 2");
     }

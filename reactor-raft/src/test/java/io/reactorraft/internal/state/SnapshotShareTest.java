@@ -76,6 +76,7 @@ class SnapshotShareTest {
     }
 
     private static PartState part(String name) {
-        return new PartState(Machine.of(name, new Idle(false)));
+        ApplicationCalls calls = new ApplicationCalls();
+        return new PartState(Machine.of(name, new Idle(false), calls), calls);
     }
 }

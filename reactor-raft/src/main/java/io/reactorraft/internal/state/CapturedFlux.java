@@ -1,0 +1,98 @@
+package io.reactorraft.internal.state;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscription;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxOperator;
+import reactor.core.publisher.Operators;
+import reactor.util.context.Context;
+
+/**
+ * The Flux of a state machine's snapshot, whose subscription, requests and cancel pass {@link ApplicationCalls}. It is an operator of our
+ * own, because none of Reactor's tells when a request has returned.
+ */
+final class CapturedFlux extends FluxOperator<ByteBuffer, ByteBuffer> {
+
+    private final ApplicationCalls calls;
+
+    CapturedFlux(Flux<ByteBuffer> captured, ApplicationCalls calls) {
+        super(captured);
+        this.calls = calls;
+    }
+
+    /** Behind a closed gate the subscriber hears nothing from here. The gate itself fails it. */
+    @Override
+    public void subscribe(CoreSubscriber<? super ByteBuffer> actual) {
+        boolean passed = calls.run(() -> {
+            calls.subscribed(this);
+            source.subscribe(new Reading(actual));
+        });
+        if (!passed) {
+            actual.onSubscribe(Operators.emptySubscription());
+        }
+    }
+
+    /** Nobody is going to read the snapshot. */
+    void giveUp() {
+        release(Flux.from(source));
+    }
+
+    /** A state machine releases what it has captured when its Flux ends. */
+    static void release(Flux<ByteBuffer> captured) {
+        captured.doOnSubscribe(Subscription::cancel).subscribe(buffer -> {}, failure -> {});
+    }
+
+    private final class Reading implements CoreSubscriber<ByteBuffer>, Subscription {
+        private final CoreSubscriber<? super ByteBuffer> actual;
+        private volatile @Nullable Subscription subscription;
+
+        Reading(CoreSubscriber<? super ByteBuffer> actual) {
+            this.actual = actual;
+        }
+
+        @Override
+        public Context currentContext() {
+            return actual.currentContext();
+        }
+
+        @Override
+        public void onSubscribe(Subscription toMachine) {
+            subscription = toMachine;
+            actual.onSubscribe(this);
+        }
+
+        @Override
+        public void onNext(ByteBuffer buffer) {
+            actual.onNext(buffer);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            actual.onError(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            actual.onComplete();
+        }
+
+        @Override
+        public void request(long n) {
+            Subscription toMachine = subscription;
+            if (toMachine != null) {
+                calls.run(() -> toMachine.request(n));
+            }
+        }
+
+        /** The closing cancels, too, and is counted as a call itself. */
+        @Override
+        public void cancel() {
+            Subscription toMachine = subscription;
+            if (toMachine != null && !calls.run(toMachine::cancel)) {
+                toMachine.cancel();
+            }
+        }
+    }
+}
