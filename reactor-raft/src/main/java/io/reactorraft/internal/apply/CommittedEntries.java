@@ -1,5 +1,6 @@
 package io.reactorraft.internal.apply;
 
+import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.proto.Entry;
 import java.util.List;
@@ -15,6 +16,10 @@ final class CommittedEntries {
 
     /** Reads the first of these entries. */
     static Mono<List<Entry>> read(NodeContext node, long from, long last) {
-        return node.services().log().read(node.groupId(), from, last + 1, MAX_READ_BYTES);
+        HostShare share = node.share(); // all groups of a host may apply their logs again at once
+        long bytes = share == null
+                ? MAX_READ_BYTES
+                : Math.min(MAX_READ_BYTES, share.applyingBytes().getAsLong());
+        return node.services().log().read(node.groupId(), from, last + 1, bytes);
     }
 }

@@ -38,11 +38,7 @@ final class NodeStart<C, R> implements Disposable {
         this.parts = parts;
         this.recovery = new NodeRecovery(
                 node, parts.directory(), parts.applier().view().program().stateVersion());
-        this.ticker = new Ticker(
-                node.loop().worker(),
-                node.config().heartbeatInterval(),
-                node.threads().nanoTime(),
-                this::tickIsDue);
+        this.ticker = node.newTicker(this::tickIsDue);
     }
 
     Mono<Void> run() {
