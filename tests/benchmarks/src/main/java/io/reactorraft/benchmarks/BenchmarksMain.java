@@ -1,6 +1,7 @@
 package io.reactorraft.benchmarks;
 
 import io.reactorraft.benchmarks.compare.CompareCommand;
+import io.reactorraft.benchmarks.compare.GroupsCommand;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.PrintStream;
 import picocli.CommandLine;
@@ -32,6 +33,7 @@ public final class BenchmarksMain {
         line.addSubcommand(new JmhCommand());
         line.addSubcommand(new LogCommand(out));
         line.addSubcommand(new IdleCommand(out));
+        line.addSubcommand(new GroupsCommand(out, progress));
         line.addSubcommand(new WatchersCommand(out));
         line.addSubcommand(new CoordinationCommand(out));
         line.addSubcommand(new NodeCommand());

@@ -17,7 +17,7 @@ import picocli.CommandLine;
 
 class CommandsTest {
     private static final List<String> COMMANDS =
-            List.of("compare", "cluster", "failover", "jmh", "log", "idle", "watchers", "coordination");
+            List.of("compare", "cluster", "failover", "jmh", "log", "idle", "groups", "watchers", "coordination");
 
     private final ByteArrayOutputStream results = new ByteArrayOutputStream();
     private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
@@ -43,6 +43,10 @@ class CommandsTest {
             compare writes --delay 0,101       | --delay must be 0 to 100 ms, got 101.0
             compare writes --loads lock-1      | --loads of writes are write-N, read-N
             compare writes --peers none.jar    | jgroups needs none.jar
+            compare groups --groups 0          | --groups must be 1 to 1024, got 0
+            compare groups --idle 0            | --idle must be 0.1 to 3600 seconds, got 0.0
+            groups --groups 1025               | --groups must be 1 to 1024, got 1025
+            groups --heap 31                   | --heap must be at least 32 MiB, got 31
             failover --times 0                 | --times must be 1 to 10000, got 0
             log --entries 1,4097               | --entries must be 1 to 4096
             log --seconds 0                    | --seconds must be 1 to 3600

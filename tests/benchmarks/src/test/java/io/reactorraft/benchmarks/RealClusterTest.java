@@ -56,6 +56,30 @@ class RealClusterTest {
     }
 
     @Test
+    @FullCampaign
+    void writesInManyGroupsAreMeasured() {
+        run("compare groups --contenders reactor-raft --groups 4 --warm 0 --turns 1 --idle 0.1".split(" ", -1));
+
+        assertThat(resultLines())
+                .extracting(line -> line.text("op"))
+                .containsExactly("write", "write", "idle", "idle", "idle");
+        assertThat(resultLines().get(1).number("opsPerSec")).isPositive();
+    }
+
+    @Test
+    @FullCampaign
+    void manyGroupsIdleAndSpreadTheirLeadersAfterARollingRestart() {
+        run("groups", "--groups", "4", "--heap", "128", "--warm", "0", "--seconds", "1");
+
+        List<ResultLine> lines = resultLines();
+        assertThat(lines)
+                .extracting(line -> line.text("op"))
+                .containsExactly("start", "idle", "idle", "idle", "restart", "end");
+        assertThat(lines.get(1).number("heapMb")).isBetween(1.0, 128.0);
+        assertThat(lines.get(4).text("led")).isEqualTo("2,1,1");
+    }
+
+    @Test
     void readsAreMeasuredToo() {
         runUndisturbed(
                 "cluster",

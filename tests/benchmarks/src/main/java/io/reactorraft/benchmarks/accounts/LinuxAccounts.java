@@ -48,15 +48,20 @@ public final class LinuxAccounts {
         if (!available()) {
             return Double.NaN;
         }
-        return kilobytes(pid, "VmHWM:") / 1024.0;
+        return status(pid, "VmHWM:") / 1024.0;
     }
 
     /** The memory that a live process has resident (VmRSS); 0 where there is no {@code /proc}. */
     public long residentBytes(long pid) {
-        return available() ? kilobytes(pid, "VmRSS:") << 10 : 0;
+        return available() ? status(pid, "VmRSS:") << 10 : 0;
     }
 
-    private long kilobytes(long pid, String name) {
+    /** The threads of a live process, those of the JVM itself included. */
+    public double threads(long pid) {
+        return available() ? status(pid, "Threads:") : Double.NaN;
+    }
+
+    private long status(long pid, String name) {
         Path status = proc.resolve(Long.toString(pid)).resolve("status");
         return read(status).stream()
                 .filter(line -> line.startsWith(name))

@@ -1,5 +1,7 @@
 package io.reactorraft.benchmarks.compare;
 
+import io.reactorraft.benchmarks.load.GroupMember;
+import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.load.ResultLine;
 import io.reactorraft.benchmarks.processes.JavaCommand;
 import io.reactorraft.benchmarks.processes.RunScope;
@@ -39,6 +41,8 @@ import picocli.CommandLine.Spec;
             "",
             "All contenders run at once, with three members or one database each. Only one has load at a time. Each ratio is the median of neighbouring "
                     + "turns, with the range of the middle three fifths. Build the other systems with 'mvn -Dquick -Ppeers package'.",
+            "",
+            "The contenders of the subject groups run one after the other.",
             ""
         })
 public final class CompareCommand implements Callable<Integer> {
@@ -87,6 +91,16 @@ public final class CompareCommand implements Callable<Integer> {
             description = "The length of a turn (default: ${DEFAULT-VALUE}).")
     private double seconds = 1;
 
+    @Option(names = "--groups", paramLabel = "N", description = "For the subject groups (default: ${DEFAULT-VALUE}).")
+    private int groups = 100;
+
+    @Option(
+            names = "--idle",
+            paramLabel = "SECONDS",
+            description =
+                    "For the subject groups: after the turns, a rest of this length, and an idle time that is measured (default: ${DEFAULT-VALUE}).")
+    private double idle = 10;
+
     @Option(
             names = "--delay",
             split = ",",
@@ -133,6 +147,10 @@ public final class CompareCommand implements Callable<Integer> {
         require(
                 seconds >= 0.1 && seconds <= MAX_SECONDS,
                 "--seconds must be 0.1 to " + MAX_SECONDS + ", got " + seconds);
+        require(
+                groups >= 1 && groups <= GroupsCommand.MAX_GROUPS,
+                "--groups must be 1 to " + GroupsCommand.MAX_GROUPS + ", got " + groups);
+        require(idle >= 0.1 && idle <= MAX_SECONDS, "--idle must be 0.1 to " + MAX_SECONDS + " seconds, got " + idle);
         for (double delay : delays) {
             require(
                     delay >= 0 && delay <= MAX_DELAY_MILLIS,
@@ -151,6 +169,10 @@ public final class CompareCommand implements Callable<Integer> {
         }
         if (subject == Subject.COLD) {
             measureCold(entrants, loads.get(0));
+        } else if (subject == Subject.GROUPS) {
+            for (Entrant entrant : entrants) {
+                measureGroups(entrant, loads);
+            }
         } else {
             measureWarm(entrants, loads);
         }
@@ -235,6 +257,34 @@ public final class CompareCommand implements Callable<Integer> {
         }
     }
 
+    /** A system runs alone, because the heartbeats of its idle groups would take the CPU from another system's turns. */
+    private void measureGroups(Entrant entrant, List<Load> loads) throws InterruptedException, IOException {
+        try (RunScope scope = new RunScope()) {
+            progress.println(entrant.name() + " starts and warms up");
+            delay(0);
+            RunningGroups system = new RunningGroups(start(entrant, JavaCommand.withFlags(), scope), groups);
+            if (!system.awaitSpread(true)) {
+                progress.println(entrant.name() + " has not spread its leaders: see 'led'");
+            }
+            for (int pass = 0; pass < WARM_PASSES; pass++) {
+                for (Load load : loads) {
+                    system.turn(load, duration(warm / WARM_PASSES / loads.size()));
+                }
+            }
+            for (double delay : delays) {
+                delay(delay);
+                for (int turn = 0; turn < turns; turn++) {
+                    for (Load load : loads) {
+                        note(system.turn(load, duration(seconds)), delay);
+                    }
+                }
+            }
+            delay(0);
+            Pause.REAL.pass(duration(idle));
+            system.idle(duration(idle)).forEach(out::println);
+        }
+    }
+
     private void measureCold(List<Entrant> entrants, Load load) throws InterruptedException, IOException {
         for (double delay : delays) {
             delay(delay);
@@ -254,6 +304,7 @@ public final class CompareCommand implements Callable<Integer> {
     private RunningSystem start(Entrant entrant, List<String> java, RunScope scope) {
         java.addAll(flags);
         java.add("-D" + RaftClientKeys.SERVER_JAR + "=" + serverJar);
+        java.add("-D" + GroupMember.COUNT + "=" + groups);
         java.addAll(List.of("-cp", entrant.classPath(peers)));
         return new RunningSystem(entrant, java, dir, scope);
     }

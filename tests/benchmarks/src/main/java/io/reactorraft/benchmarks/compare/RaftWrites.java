@@ -17,9 +17,12 @@ public final class RaftWrites implements Contender.Writes, Contender.Reads {
     }
 
     static <C, R> RaftNodeBuilder<C, R> at(Place place, RaftNodeBuilder<C, R> builder) {
-        return builder.dataDir(place.data())
-                .members(Place.forAll(member -> Place.id(member) + "=" + place.address(member, 0))
-                        .split(",", -1));
+        return builder.dataDir(place.data()).members(members(place));
+    }
+
+    static String[] members(Place place) {
+        return Place.forAll(member -> Place.id(member) + "=" + place.address(member, 0))
+                .split(",", -1);
     }
 
     @Override

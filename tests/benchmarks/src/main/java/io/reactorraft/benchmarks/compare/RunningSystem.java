@@ -32,6 +32,9 @@ final class RunningSystem {
     private final Entrant entrant;
     private final Path folder;
     private final List<NodeProcess> processes = new ArrayList<>();
+    private final List<String> java;
+    private final List<Integer> ports = FreePorts.find(Place.MEMBERS * Place.PORTS_A_MEMBER);
+    private final RunScope scope;
     private final long startedAt = System.nanoTime();
 
     /** @param java the command of a JVM with its class path */
@@ -40,23 +43,55 @@ final class RunningSystem {
         scope.atEnd(directory::end);
         this.entrant = entrant;
         this.folder = directory.path();
-        List<Integer> ports = FreePorts.find(Place.MEMBERS * Place.PORTS_A_MEMBER);
+        this.java = List.copyOf(java);
+        this.scope = scope;
         for (int index = 0; index < Place.MEMBERS + entrant.clients(); index++) {
-            if (index >= entrant.members() && index < Place.MEMBERS) {
-                continue;
+            if (index < entrant.members() || index >= Place.MEMBERS) {
+                processes.add(start(index));
             }
-            List<String> command = new ArrayList<>(java);
-            command.addAll(List.of(
-                    ContenderMain.class.getName(), entrant.contender(), Integer.toString(index), folder.toString()));
-            ports.forEach(port -> command.add(port.toString()));
-            String id = Place.id(index);
-            NodeProcess process = NodeProcess.start(entrant.name() + " " + id, command, folder.resolve(id + ".log"));
-            scope.atEnd(() -> {
-                servers(process).forEach(ProcessHandle::destroyForcibly);
-                process.kill();
-            });
-            processes.add(process);
         }
+    }
+
+    private NodeProcess start(int index) {
+        List<String> command = new ArrayList<>(java);
+        command.addAll(List.of(
+                ContenderMain.class.getName(), entrant.contender(), Integer.toString(index), folder.toString()));
+        ports.forEach(port -> command.add(port.toString()));
+        String id = Place.id(index);
+        NodeProcess process = NodeProcess.start(entrant.name() + " " + id, command, folder.resolve(id + ".log"));
+        scope.atEnd(() -> {
+            if (process.alive()) { // the id of an ended process may belong to another one by now
+                servers(process).forEach(ProcessHandle::destroyForcibly);
+            }
+            process.kill();
+        });
+        return process;
+    }
+
+    /** Kills a member, and starts it again on its data. */
+    void restart(int member) {
+        processes.get(member).kill();
+        processes.set(member, start(member));
+    }
+
+    String name() {
+        return entrant.name();
+    }
+
+    List<NodeProcess> processes() {
+        return List.copyOf(processes);
+    }
+
+    /** The beginning of a result of this system. */
+    ResultLine heading(String operation) {
+        return ResultLine.empty().with("peer", entrant.name()).with("op", operation);
+    }
+
+    LevelMeasurement measurement() {
+        return new LevelMeasurement(
+                new LinuxAccounts(),
+                processes.stream().flatMap(RunningSystem::pids).toList(),
+                BlockDevice.of(folder));
     }
 
     /** Seconds from the start of the processes until one of them has a lock. */
@@ -77,10 +112,7 @@ final class RunningSystem {
             user.send("role"); // a client answers once its server has started
             await(user, "role", Duration.ZERO);
         }
-        LevelMeasurement measurement = new LevelMeasurement(
-                new LinuxAccounts(),
-                processes.stream().flatMap(RunningSystem::pids).toList(),
-                BlockDevice.of(folder));
+        LevelMeasurement measurement = measurement();
         int callers = Math.max(1, load.callers() / users.size());
         users.forEach(user -> user.send(load.kind() + " " + callers + " " + window.toMillis()));
         await(users.get(0), "measuring", window);
@@ -96,9 +128,7 @@ final class RunningSystem {
                     result.number("ops")
                             + ResultLine.parse(await(other, "result", window)).number("ops"));
         }
-        return Optional.of(ResultLine.empty()
-                .with("peer", entrant.name())
-                .with("op", load.kind())
+        return Optional.of(heading(load.kind())
                 .with("conc", load.callers())
                 .with(measurement.line(result, before, measurement.sample())));
     }
@@ -131,7 +161,7 @@ final class RunningSystem {
         throw new BenchmarkException(entrant.name() + " had no leader within " + PATIENCE.toSeconds() + " s");
     }
 
-    private static String await(NodeProcess process, String word, Duration expected) throws InterruptedException {
+    static String await(NodeProcess process, String word, Duration expected) throws InterruptedException {
         try {
             return process.await(word, expected.plus(PATIENCE));
         } catch (BenchmarkException failed) {

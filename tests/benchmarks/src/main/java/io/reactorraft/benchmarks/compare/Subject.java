@@ -13,6 +13,11 @@ enum Subject {
             Entrant.peer("jgroups", "JGroupsWrites", 0),
             Entrant.peer("microraft", "microraft.MicroRaftWrites", 0),
             Entrant.peer("bare-append", "BareAppend", 0)),
+    /** Commands in many groups, whose leaders are spread over the processes. */
+    GROUPS(
+            "write-64,write-1024",
+            Entrant.ours("reactor-raft", RaftGroups.class),
+            Entrant.peer("sofa-jraft", "SofaJRaftGroups", 0)),
     /** Blocking locks, taken on a follower or in a client. */
     LOCKS(
             "lock-1,lock-64,handover-8",

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The process of a {@link Contender}. It reads an order a line, answers behind an {@code @}, and ends with its standard input.
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletionStage;
  * <ul>
  *   <li>{@code role}: {@code @role leader|other}
  *   <li>{@code first}: takes a lock once, {@code @locked NANOS} by {@link System#nanoTime}, which on Linux is one clock for all processes
+ *   <li>{@code groups WORD}: {@code @groups …}, see {@link GroupOrders}
  *   <li>{@code KIND CALLERS MILLIS}: {@code @measuring} when the window begins, then {@code @result …}. {@code @result} is empty if the
  *       system lacks the kind of load
  * </ul>
@@ -35,6 +38,7 @@ public final class ContenderMain {
     private final Place place;
     private final PrintStream answers;
     private final byte[][] commands = new byte[COMMANDS][COMMAND_BYTES];
+    private final @Nullable GroupOrders groups;
     private int next;
 
     ContenderMain(Contender contender, Place place, PrintStream answers) {
@@ -43,6 +47,7 @@ public final class ContenderMain {
         this.answers = answers;
         Random random = new Random(42);
         Arrays.stream(commands).forEach(random::nextBytes);
+        groups = contender instanceof GroupMember member ? new GroupOrders(member, place.index(), this::command) : null;
     }
 
     /** The arguments are the contender's class, the index, the folder, and the ports. */
@@ -72,6 +77,7 @@ public final class ContenderMain {
     void obey(String[] words) throws Exception {
         switch (words[0]) {
             case "role" -> answers.println("@role " + (contender.leads() ? "leader" : "other"));
+            case "groups" -> answers.println("@groups " + Objects.requireNonNull(groups).obey(words[1]));
             case "first" -> {
                 Contender.Mutex mutex = ((Contender.Locks) contender).mutex("first-" + place.index());
                 mutex.lock().run();
@@ -87,8 +93,11 @@ public final class ContenderMain {
     private ResultLine load(String kind, int callers, Duration window) throws Exception {
         Duration settle = window.dividedBy(SETTLE_DIVISOR);
         Runnable onMeasure = () -> answers.println("@measuring");
+        if (groups != null) {
+            return driver(groups.writesInTurn()).run(callers, settle, window, onMeasure).encode();
+        }
         if (kind.equals("write") && contender instanceof Contender.Writes system) {
-            return driver(() -> system.write(commands[next++ & (COMMANDS - 1)]))
+            return driver(() -> system.write(command()))
                     .run(callers, settle, window, onMeasure)
                     .line();
         }
@@ -102,6 +111,10 @@ public final class ContenderMain {
         }
         onMeasure.run();
         return ResultLine.empty();
+    }
+
+    private byte[] command() {
+        return commands[next++ & (COMMANDS - 1)];
     }
 
     private static LoadDriver driver(Callable<CompletionStage<?>> operation) {

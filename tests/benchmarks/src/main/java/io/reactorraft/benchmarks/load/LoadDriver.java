@@ -24,7 +24,7 @@ public final class LoadDriver {
     public static final Duration DRAIN = Duration.ofSeconds(20);
 
     private static final Duration DRAIN_STEP = Duration.ofMillis(10);
-    private static final String NO_ERROR = "-";
+    static final String NO_ERROR = "-";
     private static final long STOP_CHECK_MILLIS = 100;
 
     private final Supplier<? extends CompletionStage<?>> operation;
