@@ -7,13 +7,22 @@ import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.files.SystemErrors;
+import io.reactorraft.wal.internal.groups.DeletedGroups;
 import io.reactorraft.wal.internal.groups.GroupLog;
+import io.reactorraft.wal.internal.groups.GroupLogs;
+import io.reactorraft.wal.internal.groups.Holding;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -33,7 +42,10 @@ import reactor.core.publisher.Mono;
  */
 public final class ChronicleLogStore implements LogStore {
     private final WalConfig config;
+    private final LogBudget budget;
     private final Disk disk;
+    private final HolderWatch watch;
+    private final AtomicInteger waitingDeletions = new AtomicInteger();
     private final boolean isTemporary;
     private volatile RaftMetrics metrics = RaftMetrics.NONE;
     private volatile @Nullable OpenLog log;
@@ -49,24 +61,36 @@ public final class ChronicleLogStore implements LogStore {
         this(config, Disk.REAL);
     }
 
-    ChronicleLogStore(WalConfig config, Disk disk) {
-        this(config, disk, false);
+    /**
+     * A store for several groups, with a budget of one's own for all of them; inert until opened.
+     *
+     * @throws IllegalArgumentException if the budget has room for fewer than eight segments
+     */
+    public ChronicleLogStore(WalConfig config, LogBudget budget) {
+        this(config, budget, Disk.REAL, false, System::nanoTime);
     }
 
-    private ChronicleLogStore(WalConfig config, Disk disk, boolean isTemporary) {
+    ChronicleLogStore(WalConfig config, Disk disk) {
+        this(config, LogBudget.of(config), disk, false, System::nanoTime);
+    }
+
+    ChronicleLogStore(WalConfig config, LogBudget budget, Disk disk, boolean isTemporary, LongSupplier nanoTime) {
+        budget.check(config);
         this.config = config;
+        this.budget = budget;
+        this.watch = new HolderWatch(config.segmentBytes(), nanoTime);
         this.disk = disk;
         this.isTemporary = isTemporary;
     }
 
     @Override
     public LogStore temporary() {
-        return new ChronicleLogStore(config.withSyncEntries(false), disk);
+        return new ChronicleLogStore(config.withSyncEntries(false), budget, disk, false, System::nanoTime);
     }
 
     @Override
     public LogStore temporary(long largestEntryBytes) {
-        return new ChronicleLogStore(config.temporary(largestEntryBytes), disk, true);
+        return new ChronicleLogStore(config.temporary(largestEntryBytes), budget, disk, true, System::nanoTime);
     }
 
     @Override
@@ -92,10 +116,15 @@ public final class ChronicleLogStore implements LogStore {
         }
         if (current == null) {
             SegmentRoom room = isTemporary ? SegmentRoom.temporary(config) : SegmentRoom.durable(config);
-            current = new OpenLog(owner, directory, config, room, disk, metrics);
+            current = new OpenLog(owner, directory, new LogOpening.Sizes(config, budget, room), disk, metrics);
             log = current;
         }
         return current.opened(owner, directory);
+    }
+
+    @Override
+    public Set<String> groups() {
+        return log().groups().numbered().stream().map(GroupLog::groupId).collect(Collectors.toUnmodifiableSet());
     }
 
     @Override
@@ -114,7 +143,11 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public LogView view(String groupId) {
-        return log().groups().get(groupId).view();
+        GroupLogs groups = log().groups();
+        if (groups.find(groupId) == null && groups.deleted().contains(groupId)) {
+            throw new StartRefusedException(StartRefusedException.Kind.WIPED, DeletedGroups.refusal(groupId));
+        }
+        return groups.get(groupId).view();
     }
 
     @Override
@@ -135,8 +168,28 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public long heldBytes(String groupId) {
+        return holding(groupId).heldBytes();
+    }
+
+    @Override
+    public long indexToCompact(String groupId) {
+        Holding holding = holding(groupId);
+        return holding.dueIndexIfFull() > 0 && isFull() ? holding.dueIndexIfFull() : holding.dueIndex();
+    }
+
+    private Holding holding(String groupId) {
         GroupLog group = log().groups().find(groupId);
-        return group == null ? 0 : group.held();
+        return group == null ? Holding.NOTHING : group.holding();
+    }
+
+    @Override
+    public Disposable attach(String groupId) {
+        return watch.attach(groupId);
+    }
+
+    @Override
+    public List<Holder> holders() {
+        return watch.holders(log().groups().numbered());
     }
 
     /** A quarter of {@link WalConfig#segmentBytes}, less 84 bytes. */
@@ -157,7 +210,10 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public void evict(String groupId, long upTo) {
-        log().groups().get(groupId).view().evict(upTo);
+        GroupLog group = log().groups().find(groupId);
+        if (group != null) {
+            group.view().evict(upTo);
+        }
     }
 
     @Override
@@ -168,6 +224,27 @@ public final class ChronicleLogStore implements LogStore {
     @Override
     public Mono<List<Entry>> read(String groupId, long from, long to, long maxBytes) {
         return Mono.defer(() -> log().reader().read(log().groups().get(groupId), from, to, maxBytes));
+    }
+
+    @Override
+    public Mono<Void> delete(String groupId) {
+        return change(groups -> {
+            if (watch.hasNode(groupId)) {
+                throw new IllegalStateException("group " + groupId + " has a running node: stop the node first");
+            }
+            return new Deletion(groups, groupId);
+        });
+    }
+
+    @Override
+    public Mono<Void> reuse(String groupId) {
+        return change(groups -> new Deletion.Reuse(groups, groupId));
+    }
+
+    /** A write that needs no place among the groups. */
+    private Mono<Void> change(Function<GroupLogs, Work.Write> write) {
+        return Mono.defer(() -> log().thread().submit(new Work(waitingDeletions, write.apply(log().groups()))))
+                .cache();
     }
 
     @Override

@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
  * <p>The tailer goes to the place that the appender has told. Chronicle's own index has no checksum. Nor has its head of a file. If
  * that is damaged, or somebody keeps a copy of a segment beside it, Chronicle fails, and the file is read without it.
  *
+ * <p>Entries that were written while the log had several groups are left to the {@link ScatteredReader}.
+ *
  * <p>Used on the reading thread alone.
  */
 final class EntryReader implements AutoCloseable {
@@ -47,6 +49,7 @@ final class EntryReader implements AutoCloseable {
     private static final int MAX_COPIED = 16 << 20; // a header that says more is damaged, unless segments are huge
     private final Map<Integer, Segment> segments;
     private final RecordReader reader = new RecordReader();
+    private final ScatteredReader scattered;
     private final EntryHead head = new EntryHead();
     private ByteBuffer records = ByteBuffer.allocate(0);
     private @Nullable Segment segment;
@@ -62,11 +65,13 @@ final class EntryReader implements AutoCloseable {
     /** {@code segments}: by cycle. */
     EntryReader(Map<Integer, Segment> segments) {
         this.segments = segments;
+        this.scattered = new ScatteredReader(segments);
     }
 
     /** What the checksums of this log begin with; before the first read. */
     void seed(long seed) {
         reader.seed(seed);
+        scattered.seed(seed);
     }
 
     /** As {@link io.reactorraft.spi.LogStore#read} says. */
@@ -74,7 +79,9 @@ final class EntryReader implements AutoCloseable {
         EntryBudget budget = new EntryBudget(maxBytes);
         for (long next = from; next < to; next = from + budget.count()) {
             GroupView.Stretch stretch = group.view().collect(next, to, budget);
-            if (stretch != null) {
+            if (stretch != null && EntryIndex.isOfRecord(stretch.position())) {
+                scattered.walk(group, from, stretch, budget);
+            } else if (stretch != null) {
                 walkAnyhow(group, from, stretch, budget);
             }
             if (from + budget.count() == next) {
@@ -222,6 +229,7 @@ final class EntryReader implements AutoCloseable {
     /** Closes the file it read last; it may read another. */
     @Override
     public void close() {
+        Closeable.closeQuietly(scattered);
         if (segment != null) {
             Closeable.closeQuietly(queue, plain); // and the queue's tailer
             BackgroundResourceReleaser.releasePendingResources();

@@ -26,6 +26,7 @@ final class FileWindow {
     private ByteBuffer buffer = direct(STEP);
     private @Nullable FileChannel channel;
     private long fileSize;
+    private int step = STEP;
     private long start;
     private long end;
     private RepairNote.@Nullable Mended mended;
@@ -37,6 +38,12 @@ final class FileWindow {
         start = 0;
         end = 0;
         mended = null;
+        step = STEP;
+    }
+
+    /** Reads little at first, and more with each move: the walk may end after one small record. */
+    void beginSmall() {
+        step = Disk.PAGE / 2;
     }
 
     /** Looks at so many bytes that are in memory. */
@@ -107,7 +114,8 @@ final class FileWindow {
             buffer = direct(length <= STEP ? STEP : Math.max(length, HELD));
         }
         start = offset;
-        fill(buffer.clear().limit(Math.max(length, STEP)), file, offset);
+        fill(buffer.clear().limit(Math.max(length, step)), file, offset);
+        step = Math.min(2 * step, STEP);
         end = offset + buffer.position();
         buffer.clear();
         showMended();

@@ -86,7 +86,19 @@ final class LogOpening {
     }
 
     /** What the writer is put together from; {@code reader} is told which files there are, and prepares new ones. */
-    record Wiring(WalConfig config, SegmentRoom room, GroupLogs groups, SyncTimer timer, Disk disk, LogReader reader) {}
+    record Wiring(Sizes sizes, GroupLogs groups, SyncTimer timer, Disk disk, LogReader reader) {
+
+        WalConfig config() {
+            return sizes.config();
+        }
+
+        SegmentRoom room() {
+            return sizes.room();
+        }
+    }
+
+    /** What a log may take of disk and memory. */
+    record Sizes(WalConfig config, LogBudget budget, SegmentRoom room) {}
 
     private WalWriter begin(LogDirectory directory, Recovery.Result found, Wiring wiring, DirectoryLock held)
             throws IOException {

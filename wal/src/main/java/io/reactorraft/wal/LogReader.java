@@ -6,8 +6,10 @@ import io.reactorraft.wal.internal.files.SystemErrors;
 import io.reactorraft.wal.internal.groups.GroupLog;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +18,7 @@ import reactor.core.publisher.Sinks;
 
 /**
  * The second thread of a log: it reads entries for followers that fell behind and prepares files, so that neither holds up
- * a commit.
+ * a commit. Files come before the reads that wait: a thousand groups may read at once, and writes wait for the next segment.
  */
 final class LogReader implements Executor {
     private final String name;
@@ -24,6 +26,7 @@ final class LogReader implements Executor {
     private final Map<Integer, Segment> segments = new ConcurrentHashMap<>();
     private final EntryReader entries = new EntryReader(segments);
     private final AtomicInteger waiting = new AtomicInteger();
+    private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
     private final StoreThread thread;
 
     /** It closes {@code last} when it ends. */
@@ -64,9 +67,13 @@ final class LogReader implements Executor {
         }
         Sinks.One<List<Entry>> found = Sinks.unsafe().one();
         try {
-            execute(() -> {
-                waiting.decrementAndGet();
-                read(reading, found);
+            thread.execute(() -> {
+                try {
+                    runUrgent();
+                } finally { // the node waits for an answer
+                    waiting.decrementAndGet();
+                    read(reading, found);
+                }
             });
         } catch (RejectedExecutionException over) {
             return Mono.error(new IllegalStateException(name + " is closed", over));
@@ -85,7 +92,20 @@ final class LogReader implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        thread.execute(task);
+        urgent.add(task);
+        try {
+            thread.execute(this::runUrgent);
+        } catch (RejectedExecutionException over) {
+            if (urgent.remove(task)) {
+                throw over;
+            }
+        }
+    }
+
+    private void runUrgent() {
+        for (Runnable task = urgent.poll(); task != null; task = urgent.poll()) {
+            task.run();
+        }
     }
 
     /** See {@link StoreThread#end}. */

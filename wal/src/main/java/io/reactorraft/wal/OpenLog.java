@@ -33,18 +33,14 @@ final class OpenLog {
     private volatile boolean closing;
 
     /** Begins to open the log. */
-    OpenLog(LogStore.Owner owner, Path directory, WalConfig config, SegmentRoom room, Disk disk, RaftMetrics metrics) {
+    OpenLog(LogStore.Owner owner, Path directory, LogOpening.Sizes sizes, Disk disk, RaftMetrics metrics) {
+        WalConfig config = sizes.config();
         this.directory = directory;
         this.owner = owner;
         this.thread = new WalThread("raft-wal-" + owner.nodeId(), config.maxQueuedWrites(), this::open);
         this.reader = new LogReader("raft-wal-read-" + owner.nodeId(), config.maxQueuedReads(), this::unlock);
         this.wiring = new LogOpening.Wiring(
-                config,
-                room,
-                new GroupLogs(config.cacheBytes()),
-                new SyncTimer(metrics, config.slowSync()),
-                disk,
-                reader);
+                sizes, new GroupLogs(config.cacheBytes()), new SyncTimer(metrics, config.slowSync()), disk, reader);
         this.released = reader.end();
         this.opened = thread.start()
                 .map(writer -> new LogStore.Owner(owner.clusterId(), owner.nodeId(), writer.dataId()))

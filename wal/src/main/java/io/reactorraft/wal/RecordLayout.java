@@ -20,6 +20,9 @@ final class RecordLayout {
     /** The version of this layout and of the files around it, as SegmentStart carries it. */
     static final int FORMAT_VERSION = 1;
 
+    /** The version of a log from which a group was deleted. Releases that cannot delete refuse it. */
+    static final int FORMAT_WITH_DELETIONS = 2;
+
     /** The document ends with this record, so that a walk that began in its midst knows where the next header stands. */
     static final byte LAST_OF_DOCUMENT = 1;
 

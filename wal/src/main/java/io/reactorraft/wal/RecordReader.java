@@ -54,6 +54,13 @@ final class RecordReader {
         goTo(document);
     }
 
+    /** Begins at the record of a file that stands there. The last record of its document says where the next one stands. */
+    void startAtRecord(FileChannel channel, long record) throws IOException {
+        start(channel, record);
+        window.beginSmall();
+        documentEnd = Long.MAX_VALUE;
+    }
+
     /** Begins at the first record of a document of that length in memory. */
     void start(ByteBuffer document, int bytes) {
         window.show(document, bytes);

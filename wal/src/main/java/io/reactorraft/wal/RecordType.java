@@ -13,7 +13,11 @@ enum RecordType {
     TRUNCATE(4),
     HARD_STATE(5),
     /** A {@code SnapshotMetadata}. */
-    SNAPSHOT_MARK(6);
+    SNAPSHOT_MARK(6),
+    /** A {@code GroupStart} with the id alone: the group is gone, and its number is free. */
+    GROUP_DELETED(7),
+    /** A {@code GroupStart} with the id alone: a new group may have the id of a deleted one. */
+    ID_REUSED(8);
 
     private static final RecordType[] ALL = values();
 

@@ -52,6 +52,7 @@ final class Recovery {
 
     private @Nullable String tear;
     private @Nullable Repair repair;
+    private boolean hasDeletions;
     private long lastRecord;
     private long lastValidRecord;
     private long nextWord = System.nanoTime() + NANOS_BETWEEN_WORDS;
@@ -72,6 +73,7 @@ final class Recovery {
      * @param lastRecord the number of the last valid record that stays
      * @param live the segments that hold records, oldest first
      * @param obsolete to be removed once the next segment is durable
+     * @param hasDeletions whether a group was ever deleted
      */
     record Result(
             @Nullable SegmentHead owner,
@@ -79,7 +81,8 @@ final class Recovery {
             @Nullable Repair repair,
             long lastRecord,
             List<Segment> live,
-            List<Segment> obsolete) {
+            List<Segment> obsolete,
+            boolean hasDeletions) {
 
         /** All segments that were found. */
         List<Segment> segments() {
@@ -109,7 +112,7 @@ final class Recovery {
             checkNothingIsMissingBefore(group);
             group.recovered();
         }
-        return new Result(owner, tear, repair, lastRecord, live, obsolete);
+        return new Result(owner, tear, repair, lastRecord, live, obsolete, hasDeletions);
     }
 
     /** A large log takes its time; nobody should have to guess whether it is stuck. */
@@ -149,11 +152,12 @@ final class Recovery {
     private void checkOwner(SegmentHead head) {
         SegmentStart start = head.start();
         Segment segment = head.segment();
-        if (start.getFormatVersion() > RecordLayout.FORMAT_VERSION) {
+        if (start.getFormatVersion() > RecordLayout.FORMAT_WITH_DELETIONS) {
             throw new StartRefusedException(
                     Kind.NEWER,
                     segment.path() + ":0 has format " + start.getFormatVersion() + ", and this version knows "
-                            + RecordLayout.FORMAT_VERSION + " at most; run the version that wrote it, or a later one");
+                            + RecordLayout.FORMAT_WITH_DELETIONS
+                            + " at most; run the version that wrote it, or a later one");
         }
         if (!start.getKeyId().isEmpty()) {
             throw new StartRefusedException(
@@ -321,16 +325,13 @@ final class Recovery {
         Segment segment = head.segment();
         try {
             switch (reader.type()) {
-                case SEGMENT_START ->
+                case SEGMENT_START -> {
                     connects(segment, lastRecord == head.previous(), "the start of a segment in its midst");
-                case GROUP_START -> groupStart(segment, GroupStart.parseFrom(reader.payload()));
-                case ENTRY -> {
-                    reader.entry(entry);
-                    long position = EntryIndex.position(segment.cycle(), (int) reader.documentStart());
-                    if (!group(segment).replay(entry.index(), entry.term(), position)) {
-                        connects(segment, false, "entry " + entry.index());
-                    }
+                    hasDeletions |= head.knowsDeletions();
+                    groups.deleted().clear(); // the head repeats those that are still remembered
                 }
+                case GROUP_START -> groupStart(head, GroupStart.parseFrom(reader.payload()));
+                case ENTRY -> entry(segment);
                 case TRUNCATE -> {
                     Truncation truncation = Truncation.parseFrom(reader.payload());
                     connects(segment, group(segment).replay(truncation), "truncation after " + truncation.getAfter());
@@ -338,6 +339,13 @@ final class Recovery {
                 case HARD_STATE -> group(segment).hardState(HardState.parseFrom(reader.payload()));
                 case SNAPSHOT_MARK ->
                     group(segment).replay(SnapshotMetadata.parseFrom(reader.payload()), reader.logBegins());
+                case GROUP_DELETED -> {
+                    groups.delete(group(segment));
+                    hasDeletions = true;
+                }
+                case ID_REUSED ->
+                    groups.deleted()
+                            .remove(GroupStart.parseFrom(reader.payload()).getGroupId());
             }
         } catch (InvalidProtocolBufferException e) {
             throw damaged(segment, reader.offset(), "a record cannot be decoded (" + e.getMessage() + ")");
@@ -345,10 +353,25 @@ final class Recovery {
         lastRecord++;
     }
 
-    private void groupStart(Segment segment, GroupStart start) {
+    private void entry(Segment segment) {
+        reader.entry(entry);
+        long document = EntryIndex.position(segment.cycle(), (int) reader.documentStart());
+        long position = groups.isShared()
+                ? EntryIndex.ofRecord(document, (int) (reader.offset() - reader.documentStart()))
+                : document;
+        if (!group(segment).replay(entry.index(), entry.term(), position, (int) (reader.end() - reader.offset()))) {
+            connects(segment, false, "entry " + entry.index());
+        }
+    }
+
+    private void groupStart(SegmentHead head, GroupStart start) {
+        if (start.getNumber() == 0 && head.knowsDeletions()) {
+            groups.deleted().add(start.getGroupId());
+            return;
+        }
         GroupLog known = groups.byNumber(start.getNumber());
-        boolean connects = known == null ? groups.recover(start) : known.endsAt(start);
-        connects(segment, connects, "the start of group " + start.getGroupId());
+        boolean connects = known == null ? groups.recover(start, head.knowsDeletions()) : known.endsAt(start);
+        connects(head.segment(), connects, "the start of group " + start.getGroupId());
         if (known != null) {
             known.continueFrom(start);
         }

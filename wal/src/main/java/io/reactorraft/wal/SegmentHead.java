@@ -5,15 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.proto.GroupStart;
 import io.reactorraft.proto.SegmentStart;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a segment begins with: whose it is, what it follows, and every group as it stood.
- *
- * @param segment with the last indexes that this head says
- */
+/** What a segment begins with: whose it is, what it follows, and every group as it stood. */
 record SegmentHead(Segment segment, SegmentStart start) {
 
     /** The number of the last record before this segment. */
@@ -29,6 +23,11 @@ record SegmentHead(Segment segment, SegmentStart start) {
     /** What the checksums of its other records begin with. */
     long seed() {
         return start.getChecksumSeed();
+    }
+
+    /** Whether it may name deleted groups, and leave numbers out. */
+    boolean knowsDeletions() {
+        return start.getFormatVersion() >= RecordLayout.FORMAT_WITH_DELETIONS;
     }
 
     ByteString dataId() {
@@ -47,8 +46,7 @@ record SegmentHead(Segment segment, SegmentStart start) {
         try {
             SegmentStart start = SegmentStart.parseFrom(reader.payload());
             reader.seed(start.getChecksumSeed());
-            List<GroupStart> groups = new ArrayList<>();
-            while (groups.size() < start.getGroups()) {
+            for (int read = 0; read < start.getGroups(); read++) {
                 if (!reader.next()) {
                     return null;
                 }
@@ -56,13 +54,13 @@ record SegmentHead(Segment segment, SegmentStart start) {
                     reader.refuse("the head has fewer groups than it says");
                     return null;
                 }
-                if (reader.number() != start.getPreviousRecord() + 2 + groups.size()) {
+                if (reader.number() != start.getPreviousRecord() + 2 + read) {
                     reader.refuse("the head ends where that of an earlier segment in this file goes on");
                     return null;
                 }
-                groups.add(GroupStart.parseFrom(reader.payload()));
+                GroupStart.parseFrom(reader.payload()); // only to see that it can be decoded
             }
-            return new SegmentHead(segment.with(groups), start);
+            return new SegmentHead(segment, start);
         } catch (InvalidProtocolBufferException e) {
             reader.refuse("the head cannot be decoded (" + e.getMessage() + ")");
             return null;

@@ -303,6 +303,11 @@ final class SegmentWriter implements AutoCloseable {
         }
     }
 
+    /** Whether the next segment is there, or can be made now. */
+    boolean mayRoll() {
+        return supply.await(cycle);
+    }
+
     /** Goes on to the next segment. What was written so far must be synced. */
     void roll() throws IOException {
         if (unsyncedTo > 0) {

@@ -7,7 +7,8 @@ import java.time.Duration;
  * The sizes of a log. Each is a bound that is kept, and named in the error where it is reached.
  *
  * @param segmentBytes a segment is one mapped block of this size; a record takes a quarter of it at most. 64 MiB
- * @param cacheBytes how much of the newest entries each group keeps in memory at most. 8 MiB
+ * @param cacheBytes how much of the newest entries each group keeps in memory at most. 8 MiB. {@link LogBudget} bounds all groups
+ *     together
  * @param maxQueuedWrites appends, marks and compactions of one group that may wait for the log's thread. 1,024: a node has
  *     far fewer outstanding, so that none meets this limit because of others that share the log
  * @param maxQueuedReads reads that may wait for the reading thread. 65,536, as many as all members of 1,024 groups may have
@@ -117,5 +118,10 @@ public record WalConfig(
     /** What the heads of a segment may take together, so that a new segment always has room for entries. */
     int maxHeadBytes() {
         return segmentBytes / 2;
+    }
+
+    /** What the ids of deleted groups may take beside the heads. */
+    int maxDeletedBytes() {
+        return segmentBytes / 16;
     }
 }

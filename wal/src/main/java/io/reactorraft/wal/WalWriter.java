@@ -9,6 +9,8 @@ import io.reactorraft.proto.SegmentStart;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.Truncation;
 import io.reactorraft.spi.DiskFullException;
+import io.reactorraft.wal.internal.groups.CacheBudget;
+import io.reactorraft.wal.internal.groups.DeletedGroups;
 import io.reactorraft.wal.internal.groups.EntryIndex;
 import io.reactorraft.wal.internal.groups.GroupLog;
 import io.reactorraft.wal.internal.groups.GroupLogs;
@@ -40,6 +42,8 @@ final class WalWriter implements AutoCloseable {
     private final SegmentStart owner;
     private final BatchEncoder encoder;
     private final List<Segment> segments;
+    private final Retention retention;
+    private final CacheBudget caches;
 
     /** What the views are to show once it is committed, in order. */
     private final List<Runnable> unshown = new ArrayList<>();
@@ -50,6 +54,9 @@ final class WalWriter implements AutoCloseable {
 
     /** Where the document that is being encoded lies, once the appender has told it. */
     private AtomicLong position = new AtomicLong();
+
+    /** Whether the heads of segments have the format that knows deleted groups. */
+    private boolean hasDeletions;
 
     private int headBytes;
     private long sealedBytes;
@@ -66,6 +73,9 @@ final class WalWriter implements AutoCloseable {
         this.owner = owner;
         this.encoder = new BatchEncoder(config.maxDocumentBytes(), new RecordChecksum(owner.getChecksumSeed()));
         this.segments = new ArrayList<>(found.live());
+        this.retention = new Retention(groups, wiring.sizes().budget().diskBytes());
+        this.caches = new CacheBudget(groups, wiring.sizes().budget().cacheBytes(), this::measureCache);
+        this.hasDeletions = found.hasDeletions();
         this.last = found.lastRecord();
         this.durable = found.lastRecord();
     }
@@ -89,7 +99,7 @@ final class WalWriter implements AutoCloseable {
         int bytes = RecordLayout.sizeOf(start.getSerializedSize());
         checkSize(start, group);
         for (GroupLog other : groups.numbered()) {
-            bytes += other == group ? 0 : RecordLayout.sizeOf(other.start().getSerializedSize());
+            bytes += other == group ? 0 : other.startBytes();
         }
         if (bytes > config.maxHeadBytes()) {
             throw new IllegalArgumentException(
@@ -148,6 +158,7 @@ final class WalWriter implements AutoCloseable {
         encode(RecordType.SNAPSHOT_MARK, logBegins ? RecordLayout.LOG_BEGINS : 0, group.number(), snapshot);
         mustSync = true;
         group.mark(snapshot, logBegins);
+        group.startBytes(sizeOf(group.start()));
         unshown.add(() -> group.view().mark(snapshot, logBegins));
     }
 
@@ -172,15 +183,47 @@ final class WalWriter implements AutoCloseable {
 
     /** Writes as many of the entries as go into one document, and says how many. */
     private int fillDocument(GroupLog group, List<Entry> entries) throws IOException {
+        makeRoom(entries.get(0).getSerializedSize());
+        int begin = encoder.size();
         int count = 0;
         do {
-            add(RecordType.ENTRY, group.number(), entries.get(count));
+            encode(RecordType.ENTRY, (byte) 0, group.number(), entries.get(count));
             group.append(entries.get(count++));
         } while (count < entries.size() && fits(entries.get(count).getSerializedSize()));
         List<Entry> written = entries.subList(0, count);
+        int bytes = encoder.size() - begin;
+        group.wrote(bytes);
         AtomicLong document = position;
-        unshown.add(() -> group.view().append(written, document.get()));
+        boolean isShared = groups.isShared();
+        unshown.add(() -> {
+            long at = isShared ? EntryIndex.ofRecord(document.get(), SegmentWriter.HEADER + begin) : document.get();
+            group.view().append(written, at, bytes);
+            caches.added(written.size(), bytes);
+        });
         return count;
+    }
+
+    /** Takes a group out of the log, durably, and removes the segments that stayed for it. */
+    void delete(GroupLog group) throws IOException {
+        if (!hasDeletions) {
+            hasDeletions = true;
+            if (writer.mayRoll()) {
+                roll(); // an older release then says that the format is newer, and not that the log is damaged
+            }
+        }
+        add(RecordType.GROUP_DELETED, group.number(), DeletedGroups.record(group.groupId()));
+        commitDurably();
+        mark.sync(); // or an older release might take the record for a torn tail
+        groups.delete(group);
+        measureCache(group);
+        removeUnneeded();
+    }
+
+    /** Forgets that a group of this id was deleted. */
+    void reuse(String groupId) throws IOException {
+        add(RecordType.ID_REUSED, 0, DeletedGroups.record(groupId));
+        mustSync = true;
+        groups.deleted().remove(groupId);
     }
 
     /** Hands what was written to the segment, makes it durable if any of it must be, and shows it. */
@@ -225,13 +268,13 @@ final class WalWriter implements AutoCloseable {
     /** A group lets go of a prefix of its log. Segments that every group has let go of are removed, oldest first. */
     void compact(GroupLog releasing, long upTo) throws IOException {
         releasing.release(upTo);
-        int removable = 0;
-        while (removable + 1 < segments.size()
-                && holders(segments.get(removable + 1)).isEmpty()) {
-            removable++;
-        }
+        removeUnneeded();
+    }
+
+    private void removeUnneeded() throws IOException {
+        int removable = retention.removable(segments);
         if (removable == 0) {
-            noteHeld();
+            retention.review(segments);
             return;
         }
         commitDurably(); // the head that stands in for what goes
@@ -239,11 +282,11 @@ final class WalWriter implements AutoCloseable {
             writer.delete(segments.get(0).path());
             segments.remove(0);
         }
-        segmentsChanged();
         for (GroupLog group : groups.numbered()) {
             group.compact(segments.get(0).cycle());
             measureCache(group);
         }
+        segmentsChanged();
     }
 
     /** Everything that is written is made durable; nothing can be written any more. */
@@ -266,31 +309,17 @@ final class WalWriter implements AutoCloseable {
         }
     }
 
-    /** The groups that need something before a segment. */
-    private List<GroupLog> holders(Segment next) {
-        return groups.numbered().stream()
-                .filter(group -> next.lastBefore(group.number()) > group.releasable())
-                .toList();
-    }
-
-    /** Tells each group what stays for it, if that is more than most groups need: it writes so little that it takes no snapshot. */
-    private void noteHeld() {
-        long[] held = new long[groups.numbered().size() + 1];
-        for (int i = 0; i + 1 < segments.size(); i++) {
-            List<GroupLog> holders = holders(segments.get(i + 1));
-            if (holders.size() <= groups.numbered().size() / 2) {
-                long bytes = segments.get(i).bytes();
-                holders.forEach(group -> held[group.number()] += bytes);
-            }
-        }
-        groups.numbered().forEach(group -> group.held(held[group.number()]));
-    }
-
     private void introduce(GroupLog group) throws IOException {
         if (group.number() == 0) {
             groups.number(group);
-            add(RecordType.GROUP_START, group.number(), group.start());
+            GroupStart start = group.start();
+            group.startBytes(sizeOf(start));
+            add(RecordType.GROUP_START, group.number(), start);
         }
+    }
+
+    private static int sizeOf(GroupStart start) {
+        return RecordLayout.sizeOf(start.getSerializedSize());
     }
 
     private void add(RecordType type, int group, MessageLite payload) throws IOException {
@@ -353,7 +382,7 @@ final class WalWriter implements AutoCloseable {
         for (Segment sealed : segments.subList(0, segments.size() - 1)) {
             sealedBytes += sealed.bytes();
         }
-        noteHeld();
+        retention.review(segments);
         measure();
     }
 
@@ -368,9 +397,16 @@ final class WalWriter implements AutoCloseable {
 
     /** The first records of a segment, from which alone a log can go on. */
     private void head() throws IOException {
-        List<GroupStart> starts =
-                groups.numbered().stream().map(GroupLog::start).toList();
+        List<GroupStart> starts = new ArrayList<>();
+        for (GroupLog group : groups.numbered()) {
+            GroupStart start = group.start();
+            starts.add(start);
+            group.startBytes(sizeOf(start));
+            group.segmentBegins();
+        }
+        starts.addAll(groups.deleted().records(config.maxDeletedBytes(), WalWriter::sizeOf));
         SegmentStart start = owner.toBuilder()
+                .setFormatVersion(hasDeletions ? RecordLayout.FORMAT_WITH_DELETIONS : RecordLayout.FORMAT_VERSION)
                 .setPreviousRecord(last)
                 .setGroups(starts.size())
                 .setSegment(writer.cycle())
@@ -378,14 +414,14 @@ final class WalWriter implements AutoCloseable {
         encode(RecordType.SEGMENT_START, (byte) 0, 0, start);
         headBytes = RecordLayout.sizeOf(start.getSerializedSize());
         for (GroupStart group : starts) {
-            headBytes += RecordLayout.sizeOf(group.getSerializedSize());
+            headBytes += sizeOf(group);
             if (!encoder.fits(group.getSerializedSize())) {
                 flush();
             }
             encode(RecordType.GROUP_START, (byte) 0, group.getNumber(), group);
         }
         flush();
-        segments.add(new Segment(writer.cycle(), file()).with(starts).endingAt(room.bytes()));
+        segments.add(new Segment(writer.cycle(), file()).endingAt(room.bytes()));
         segmentsChanged();
     }
 }

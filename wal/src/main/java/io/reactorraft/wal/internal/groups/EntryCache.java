@@ -12,10 +12,19 @@ import org.jspecify.annotations.Nullable;
 final class EntryCache {
 
     /** What an entry costs beside its data: the objects around it. */
-    private static final int OVERHEAD = 96;
+    static final int OVERHEAD = 96;
+
+    /** The ends of so many generations are known, see {@link CacheBudget}. */
+    static final int GENERATIONS = 3;
+
+    private static final int LEAST_SLOTS = 16;
 
     private final long limitBytes;
-    private @Nullable Entry[] ring = new @Nullable Entry[64];
+    private @Nullable Entry[] ring = new @Nullable Entry[LEAST_SLOTS];
+
+    /** The first index after each generation, newest first. */
+    private final long[] generationEnds = new long[GENERATIONS];
+
     private long first = 1;
     private long next = 1;
     private long bytes;
@@ -32,7 +41,7 @@ final class EntryCache {
             next = first;
         }
         if (next - first == ring.length) {
-            grow();
+            resize(ring.length * 2);
         }
         ring[slot(next)] = entry;
         next++;
@@ -68,6 +77,7 @@ final class EntryCache {
         while (next > first && next > after + 1) {
             drop(--next);
         }
+        shrink();
     }
 
     /** Entries up to {@code upTo} are gone. */
@@ -75,6 +85,17 @@ final class EntryCache {
         while (first < next && first <= upTo) {
             drop(first++);
         }
+        shrink();
+    }
+
+    void endGeneration() {
+        System.arraycopy(generationEnds, 0, generationEnds, 1, GENERATIONS - 1);
+        generationEnds[0] = next;
+    }
+
+    /** Drops what is older than so many generations. */
+    void keepGenerations(int count) {
+        compact(generationEnds[count] - 1);
     }
 
     /**
@@ -85,6 +106,7 @@ final class EntryCache {
         while (first < next && first <= upTo && bytes - cost(Objects.requireNonNull(get(first))) >= limitBytes / 8) {
             drop(first++);
         }
+        shrink();
     }
 
     private void drop(long index) {
@@ -92,12 +114,19 @@ final class EntryCache {
         ring[slot(index)] = null;
     }
 
-    private void grow() {
-        @Nullable Entry[] larger = new @Nullable Entry[ring.length * 2];
-        for (long index = first; index < next; index++) {
-            larger[(int) (index & (larger.length - 1))] = ring[slot(index)];
+    /** A group that was busy once is not to keep its slots: no limit counts them. */
+    private void shrink() {
+        if (ring.length > LEAST_SLOTS && next - first < ring.length / 8) {
+            resize(Math.max(LEAST_SLOTS, 4 * Integer.highestOneBit((int) (next - first))));
         }
-        ring = larger;
+    }
+
+    private void resize(int slots) {
+        @Nullable Entry[] other = new @Nullable Entry[slots];
+        for (long index = first; index < next; index++) {
+            other[(int) (index & (slots - 1))] = ring[slot(index)];
+        }
+        ring = other;
     }
 
     private int slot(long index) {

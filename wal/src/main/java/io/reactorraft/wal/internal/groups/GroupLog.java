@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * One group as it is written, which runs ahead of its {@link GroupView}, what is durable, by at most one batch.
  *
- * <p>Used on the log's thread alone, except for {@link #view}, {@link #waiting} and {@link #groupId}.
+ * <p>Used on the log's thread alone, except for {@link #view}, {@link #waiting}, {@link #holding} and {@link #groupId}.
  */
 public final class GroupLog {
     private final String groupId;
@@ -23,8 +23,10 @@ public final class GroupLog {
     private HardState hardState = HardState.getDefaultInstance();
     private SnapshotMetadata mark = SnapshotMetadata.getDefaultInstance();
     private long released;
-
-    private volatile long held;
+    private long recentBytes;
+    private int startBytes;
+    private boolean isDeleted;
+    private volatile Holding holding = Holding.NOTHING;
 
     /** The index of the newest entry that may change the configuration. */
     private long configuration;
@@ -65,17 +67,64 @@ public final class GroupLog {
     }
 
     /** Entries up to here are needed no more: never beyond the snapshot that stands in for them. */
-    public long releasable() {
+    private long releasable() {
         return Math.min(released, mark.getIndex());
     }
 
-    /** See {@link io.reactorraft.spi.LogStore#heldBytes}. From any thread. */
-    public long held() {
-        return held;
+    /** The oldest segment with a durable entry that is still needed; {@link Integer#MAX_VALUE} if there is none. */
+    public int neededCycle() {
+        return view.cycleAfter(releasable());
     }
 
-    public void held(long bytes) {
-        held = bytes;
+    /** The last index before this segment; 0 if no entry before this segment is needed. */
+    public long lastNeededBefore(int cycle) {
+        return neededCycle() < cycle ? view.lastBefore(cycle) : 0;
+    }
+
+    public long snapshotBytes() {
+        return mark.getSizeBytes();
+    }
+
+    /** Bytes of its entries, where each segment counts half as much as the next one. */
+    public long recentBytes() {
+        return recentBytes;
+    }
+
+    public void wrote(int bytes) {
+        recentBytes += bytes;
+    }
+
+    public void segmentBegins() {
+        recentBytes /= 2;
+    }
+
+    /** The size of its record in the head of a segment, as of its latest mark or head. */
+    public int startBytes() {
+        return startBytes;
+    }
+
+    public void startBytes(int bytes) {
+        startBytes = bytes;
+    }
+
+    public Holding holding() {
+        return holding;
+    }
+
+    public void holding(Holding now) {
+        holding = now;
+    }
+
+    /** Frees its memory, and refuses the writes that were taken before it was deleted. */
+    void delete() {
+        isDeleted = true;
+        view.reset(0, 0);
+    }
+
+    private void checkNotDeleted() {
+        if (isDeleted) {
+            throw new IllegalArgumentException("group " + groupId + " was deleted while this write waited");
+        }
     }
 
     public void release(long upTo) {
@@ -99,6 +148,7 @@ public final class GroupLog {
 
     /** Refuses what would make a log with holes, or claim that entries are committed which it does not hold. */
     public void check(HardState next, List<Entry> entries) {
+        checkNotDeleted();
         long first = entries.isEmpty() ? terms.last() + 1 : entries.get(0).getIndex();
         if (first > terms.last() + 1 || first <= terms.base()) {
             throw new IllegalArgumentException("group " + groupId + ": entries from " + first
@@ -121,6 +171,7 @@ public final class GroupLog {
 
     /** Refuses a mark that would take the log back. */
     public void check(SnapshotMetadata snapshot) {
+        checkNotDeleted();
         if (snapshot.getIndex() < 1 || snapshot.getIndex() < mark.getIndex()) {
             throw new IllegalArgumentException("group " + groupId + ": a snapshot at " + snapshot.getIndex()
                     + " cannot be marked after the one at " + mark.getIndex());
@@ -200,7 +251,7 @@ public final class GroupLog {
     }
 
     /** An entry as it is replayed; false where it does not connect. */
-    public boolean replay(long index, long term, long position) {
+    public boolean replay(long index, long term, long position, int bytes) {
         if (index > terms.last() + 1 || index <= terms.base()) {
             return false;
         }
@@ -208,7 +259,7 @@ public final class GroupLog {
             terms.truncate(index - 1);
         }
         terms.append(term);
-        view.add(index, term, position);
+        view.recover(index, term, position, bytes);
         return true;
     }
 

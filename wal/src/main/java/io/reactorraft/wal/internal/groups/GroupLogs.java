@@ -2,16 +2,17 @@ package io.reactorraft.wal.internal.groups;
 
 import io.reactorraft.proto.GroupStart;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The groups of a log, by name and, once one of their records was written, by number.
  *
- * <p>Names may be looked up from any thread; numbers belong to the log's thread.
+ * <p>Groups may be looked up by name and listed from any thread; numbers belong to the log's thread.
  */
 public final class GroupLogs {
 
@@ -23,7 +24,9 @@ public final class GroupLogs {
 
     private final long cacheBytes;
     private final Map<String, GroupLog> byName = new ConcurrentHashMap<>();
-    private final List<GroupLog> numbered = new ArrayList<>();
+    private final @Nullable GroupLog[] byNumber = new @Nullable GroupLog[MAX_GROUPS + 1];
+    private final DeletedGroups deleted = new DeletedGroups();
+    private volatile List<GroupLog> numbered = List.of();
 
     public GroupLogs(long cacheBytes) {
         this.cacheBytes = cacheBytes;
@@ -32,15 +35,19 @@ public final class GroupLogs {
     /** The group, made where it is new. */
     public GroupLog get(String groupId) {
         GroupLog known = byName.get(groupId);
-        if (known != null) {
-            return known;
+        return known == null ? add(groupId) : known;
+    }
+
+    private synchronized GroupLog add(String groupId) {
+        if (deleted.contains(groupId)) {
+            throw new IllegalArgumentException(DeletedGroups.refusal(groupId));
         }
         if (groupId.isEmpty() || groupId.getBytes(StandardCharsets.UTF_8).length > MAX_ID_BYTES) {
             throw new IllegalArgumentException("a group id has 1 to " + MAX_ID_BYTES + " bytes, got '" + groupId + "'");
         }
-        if (byName.size() >= MAX_GROUPS) {
-            throw new IllegalArgumentException(
-                    "group " + groupId + " would be one too many: a log takes " + MAX_GROUPS + " groups");
+        if (byName.size() >= MAX_GROUPS && !byName.containsKey(groupId)) {
+            throw new IllegalArgumentException("group " + groupId + " would be one too many: a log takes " + MAX_GROUPS
+                    + " groups; delete a group that is no longer used");
         }
         return byName.computeIfAbsent(groupId, id -> new GroupLog(id, cacheBytes));
     }
@@ -50,9 +57,9 @@ public final class GroupLogs {
         return byName.get(groupId);
     }
 
-    /** The group of a number; null where the number was never given. */
+    /** The group of a number; null where the number is free. */
     public @Nullable GroupLog byNumber(int number) {
-        return number >= 1 && number <= numbered.size() ? numbered.get(number - 1) : null;
+        return number >= 1 && number <= MAX_GROUPS ? byNumber[number] : null;
     }
 
     /** Those with a number, in its order. */
@@ -60,18 +67,63 @@ public final class GroupLogs {
         return numbered;
     }
 
-    public void number(GroupLog group) {
-        numbered.add(group);
-        group.number(numbered.size());
+    /** Whether the records of several groups may lie between each other. */
+    public boolean isShared() {
+        return numbered.size() > 1;
     }
 
-    /** A group as the disk introduces it; false where its number is not the next one. */
-    public boolean recover(GroupStart start) {
-        if (start.getNumber() != numbered.size() + 1 || byName.containsKey(start.getGroupId())) {
+    public DeletedGroups deleted() {
+        return deleted;
+    }
+
+    /** Gives the group the lowest free number. */
+    public void number(GroupLog group) {
+        number(group, freeNumber());
+    }
+
+    private void number(GroupLog group, int number) {
+        group.number(number);
+        byNumber[number] = group;
+        list();
+    }
+
+    private int freeNumber() {
+        int number = 1;
+        while (byNumber(number) != null) {
+            number++;
+        }
+        return number;
+    }
+
+    private void list() {
+        numbered = Arrays.stream(byNumber).filter(Objects::nonNull).toList();
+    }
+
+    /** Frees the group's place and number. If the group has written anything, its id is remembered. */
+    public synchronized void delete(GroupLog group) {
+        if (group.number() > 0) {
+            deleted.add(group.groupId());
+            byNumber[group.number()] = null;
+            list();
+        }
+        byName.remove(group.groupId());
+        group.delete();
+    }
+
+    /**
+     * A group as the disk introduces it; false where its number or its id is not free.
+     *
+     * @param mayLeaveGap whether lower numbers may be free, as groups were deleted
+     */
+    public boolean recover(GroupStart start, boolean mayLeaveGap) {
+        int number = start.getNumber();
+        boolean isFree = number == freeNumber() || (mayLeaveGap && number >= 1 && byNumber(number) == null);
+        if (!isFree || number > MAX_GROUPS || byName.containsKey(start.getGroupId())) {
             return false;
         }
+        deleted.remove(start.getGroupId());
         GroupLog group = get(start.getGroupId());
-        number(group);
+        number(group, number);
         group.start(start);
         return true;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What is durable of one group: terms, positions and the newest entries.
  *
  * <p><b>Threads.</b> The log's thread changes it once a batch is durable, the loop and the reading thread ask it. One lock
- * guards all; nobody does I/O under it, and no step under it depends on the length of the log.
+ * guards all; nobody does I/O under it, and no step under it takes longer than copying the waypoints.
  */
 public final class GroupView implements LogView {
     private final TermRuns terms = new TermRuns();
@@ -71,8 +71,9 @@ public final class GroupView implements LogView {
         hardState = durable;
     }
 
-    /** Entries of the document at that {@link EntryIndex#position} became durable, and whatever they replace is gone. */
-    public synchronized void append(List<Entry> entries, long position) {
+    /** Entries in so many bytes from that {@link EntryIndex} position on became durable, and whatever they replace is gone. */
+    public synchronized void append(List<Entry> entries, long position, int bytes) {
+        index.beginRow(position, bytes);
         for (Entry entry : entries) {
             add(entry.getIndex(), entry.getTerm(), position);
             cache.append(entry);
@@ -80,7 +81,12 @@ public final class GroupView implements LogView {
     }
 
     /** Takes note of an entry on disk. Recovery calls it without the lock, as nobody else looks yet. */
-    void add(long entryIndex, long term, long position) {
+    void recover(long entryIndex, long term, long position, int bytes) {
+        index.beginRow(position, bytes);
+        add(entryIndex, term, position);
+    }
+
+    private void add(long entryIndex, long term, long position) {
         if (entryIndex <= terms.last()) {
             truncate(entryIndex - 1);
         }
@@ -115,6 +121,33 @@ public final class GroupView implements LogView {
         cache.evict(upTo);
     }
 
+    synchronized void endGeneration() {
+        cache.endGeneration();
+    }
+
+    /** Keeps the cached entries of so many generations, and answers whether any went. */
+    synchronized boolean keepGenerations(int count) {
+        long before = cache.bytes();
+        cache.keepGenerations(count);
+        return cache.bytes() < before;
+    }
+
+    /** The segment of the first entry after this index; {@link Integer#MAX_VALUE} if the log has none. */
+    synchronized int cycleAfter(long entryIndex) {
+        long next = Math.max(entryIndex, terms.base()) + 1;
+        return next > terms.last() ? Integer.MAX_VALUE : EntryIndex.cycle(index.positionBefore(next));
+    }
+
+    /** The index before the first entry in this segment or a later one. */
+    synchronized long lastBefore(int cycle) {
+        return index.firstFrom(cycle, terms.last() + 1) - 1;
+    }
+
+    /** How many waypoints the index has in this segment and later ones. */
+    public synchronized int waypointsFrom(int cycle) {
+        return index.countFrom(cycle);
+    }
+
     /** Segments before {@code cycle} are gone. */
     synchronized void compact(int cycle) {
         long first = index.compact(cycle, terms.last() + 1);
@@ -144,7 +177,7 @@ public final class GroupView implements LogView {
     /**
      * Where on disk entries lie in a row.
      *
-     * @param position from where to walk to the first one, as {@link EntryIndex#position}
+     * @param position from where to walk to the first one, as {@link EntryIndex} has it
      * @param end one past the last index that this walk finds
      */
     public record Stretch(long position, long end) {}

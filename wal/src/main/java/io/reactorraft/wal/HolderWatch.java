@@ -1,0 +1,119 @@
+package io.reactorraft.wal;
+
+import io.reactorraft.spi.LogStore.Holder;
+import io.reactorraft.wal.internal.groups.GroupLog;
+import io.reactorraft.wal.internal.groups.Holding;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+
+/**
+ * Knows which groups have a node, and finds the groups that keep the log from shrinking. A group may start later than others, or be
+ * restarted, so a group is named only after a while.
+ *
+ * <p>Thread-safe. Every node asks at every tick, so the groups are looked at once a second, by whoever comes first.
+ */
+final class HolderWatch {
+    private static final Logger log = LoggerFactory.getLogger(HolderWatch.class);
+
+    /** For how long a group may hold the log. */
+    static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** The same for a group without a node, if the log has grown by {@link #GROWN_SEGMENTS} meanwhile. */
+    static final Duration PATIENCE_WHILE_GROWING = Duration.ofSeconds(10);
+
+    static final int GROWN_SEGMENTS = 4;
+
+    private static final long NANOS_BETWEEN_LOOKS = Duration.ofSeconds(1).toNanos();
+
+    private final long segmentBytes;
+    private final LongSupplier nanoTime;
+    private final Map<String, Integer> nodes = new ConcurrentHashMap<>();
+    private final AtomicBoolean isLooking = new AtomicBoolean();
+    private Map<String, Since> suspects = Map.of(); // guarded by isLooking
+    private volatile long nextLookNanos;
+    private volatile List<Holder> holders = List.of();
+
+    /** When a group was first seen without a node, or with a node and beyond the budget, and what the group kept then. */
+    private record Since(long nanos, long keptBytes, boolean hasNode) {}
+
+    HolderWatch(long segmentBytes, LongSupplier nanoTime) {
+        this.segmentBytes = segmentBytes;
+        this.nanoTime = nanoTime;
+        this.nextLookNanos = nanoTime.getAsLong();
+    }
+
+    /** See {@link io.reactorraft.spi.LogStore#attach}. */
+    Disposable attach(String groupId) {
+        nodes.merge(groupId, 1, Integer::sum);
+        AtomicBoolean isAttached = new AtomicBoolean(true);
+        return () -> {
+            if (isAttached.getAndSet(false)) {
+                nodes.computeIfPresent(groupId, (id, count) -> count == 1 ? null : count - 1);
+            }
+        };
+    }
+
+    boolean hasNode(String groupId) {
+        return nodes.containsKey(groupId);
+    }
+
+    /** See {@link io.reactorraft.spi.LogStore#holders}. */
+    List<Holder> holders(List<GroupLog> groups) {
+        long now = nanoTime.getAsLong();
+        if (now - nextLookNanos >= 0 && isLooking.compareAndSet(false, true)) {
+            try {
+                nextLookNanos = now + NANOS_BETWEEN_LOOKS;
+                look(groups, now);
+            } finally {
+                isLooking.set(false);
+            }
+        }
+        return holders;
+    }
+
+    private void look(List<GroupLog> groups, long now) {
+        Map<String, Since> still = new HashMap<>();
+        List<Holder> found = new ArrayList<>();
+        for (GroupLog group : groups) {
+            Holding holding = group.holding();
+            boolean hasNode = hasNode(group.groupId());
+            if (hasNode && !holding.exceedsBudget()) {
+                continue;
+            }
+            Since since = suspects.get(group.groupId());
+            if (since == null || since.hasNode != hasNode) {
+                since = new Since(now, holding.keptBytes(), hasNode);
+            }
+            still.put(group.groupId(), since);
+            if (isToBeNamed(since, holding.keptBytes(), now)) {
+                found.add(new Holder(group.groupId(), holding.keptBytes(), hasNode));
+            }
+        }
+        suspects = still;
+        found.sort(Comparator.comparingLong(Holder::bytes).reversed());
+        if (holders.isEmpty() && !found.isEmpty()) {
+            log.warn(
+                    "the log cannot shrink: group {} {}, and holds {} MiB. The alarm LOG_HELD says what to do",
+                    found.get(0).groupId(),
+                    found.get(0).hasNode() ? "takes no snapshot" : "has no node",
+                    found.get(0).bytes() >> 20);
+        }
+        holders = List.copyOf(found);
+    }
+
+    private boolean isToBeNamed(Since since, long keptBytes, long now) {
+        boolean grows = !since.hasNode && keptBytes - since.keptBytes >= GROWN_SEGMENTS * segmentBytes;
+        Duration patience = grows ? PATIENCE_WHILE_GROWING : PATIENCE;
+        return keptBytes >= segmentBytes && now - since.nanos >= patience.toNanos();
+    }
+}

@@ -1,0 +1,19 @@
+package io.reactorraft.wal.internal.groups;
+
+/**
+ * What one group keeps of the log's files.
+ *
+ * @param keptBytes of the full segments from the oldest one that the group needs
+ * @param heldBytes the part of those that stays for this group and few others, see {@link io.reactorraft.spi.LogStore#heldBytes}
+ * @param dueIndex up to where the group has to compact for the log's budget; 0: nothing is due
+ * @param dueIndexIfFull the same while the disk is full, when all full segments are to go
+ * @param exceedsBudget whether the kept bytes are more than the log's budget
+ */
+public record Holding(long keptBytes, long heldBytes, long dueIndex, long dueIndexIfFull, boolean exceedsBudget) {
+    public static final Holding NOTHING = new Holding(0, 0, 0, 0, false);
+
+    /** The same, with so many kept bytes. */
+    public Holding keeping(long bytes) {
+        return new Holding(bytes, heldBytes, dueIndex, dueIndexIfFull, exceedsBudget);
+    }
+}
