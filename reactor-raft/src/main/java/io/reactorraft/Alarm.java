@@ -9,7 +9,10 @@ public record Alarm(Kind kind, String message) {
 
     /** What is wrong. */
     public enum Kind {
-        /** No append was completed for an election timeout. The node does not lead until the disk answers. */
+        /**
+         * No append was completed for an election timeout. The node does not lead until the disk answers. After a stop: the log that the
+         * stop has left behind is not closed yet.
+         */
         DISK_STALLED,
         /** The disk is full, so the node takes no proposals and does not lead. Or the group cannot commit, since other disks are full. */
         DISK_FULL,
@@ -17,7 +20,7 @@ public record Alarm(Kind kind, String message) {
         APPLIER_HALTED,
         /**
          * The state machine has not returned for longer than {@link RaftConfig#slowApply}. Nothing else is applied
-         * meanwhile.
+         * meanwhile. After a stop: the call that the stop has left behind is not over.
          */
         SLOW_APPLY,
         /** No snapshot can be taken here, so the log grows until the disk is full, or no entry can be skipped. */

@@ -49,7 +49,8 @@ public interface SnapshotStore {
      *
      * @param metadata group, index, term and all that replicas hold equal; where it names size and checksum, as that of a
      *     snapshot received from another member does, what was written must agree with them
-     * @param content its buffers are read while they are being handed over and not kept, at most 16 MiB each
+     * @param content its buffers are read while they are being handed over and not kept, at most 16 MiB each. It may block. A store that
+     *     refuses the snapshot subscribes to the content and cancels, so that the state machine releases what it has captured
      * @return the metadata with size, checksum and id filled in
      */
     Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content);
@@ -75,7 +76,24 @@ public interface SnapshotStore {
     Flux<ByteBuffer> load(SnapshotMetadata snapshot);
 
     /**
-     * Removes all snapshots of a group, after {@link LogStore#delete} has completed. A group without snapshots is no error.
+     * Saves, durably and as a whole, the state that a state machine of the group begins with. It replaces an earlier one, needs no mark,
+     * and stays until {@link #delete}. A store that keeps no first states does not subscribe to the content.
+     *
+     * @param part the name of the part; empty for the application's own state machine
+     * @param content as for {@link #save}. It may be empty
+     */
+    default Mono<Void> saveFirstState(String groupId, String part, Flux<ByteBuffer> content) {
+        return Mono.empty();
+    }
+
+    /** What {@link #saveFirstState} has saved, which each subscriber reads anew, as with {@link #load}. Empty if nothing was saved. */
+    default Mono<Flux<ByteBuffer>> firstState(String groupId, String part) {
+        return Mono.empty();
+    }
+
+    /**
+     * Removes all snapshots and first states of a group, after {@link LogStore#delete} has completed. A group without any is no error.
+     * Signals an {@link IllegalStateException} if the log still has a mark of the group.
      *
      * <p>The default does nothing: no mark names the group's snapshots any more, so the next {@link #open} removes them.
      */

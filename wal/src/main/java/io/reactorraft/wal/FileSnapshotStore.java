@@ -8,10 +8,14 @@ import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.files.StoreThread;
 import io.reactorraft.wal.internal.files.SystemErrors;
+import io.reactorraft.wal.internal.snapshots.FirstStateFiles;
+import io.reactorraft.wal.internal.snapshots.SavedContent;
 import io.reactorraft.wal.internal.snapshots.SnapshotDamagedException;
 import io.reactorraft.wal.internal.snapshots.SnapshotReader;
 import io.reactorraft.wal.internal.snapshots.SnapshotShelf;
 import io.reactorraft.wal.internal.snapshots.SnapshotWriter;
+import io.reactorraft.wal.internal.snapshots.StreamPlaces;
+import io.reactorraft.wal.internal.snapshots.StreamPlaces.Turn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
@@ -20,19 +24,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -46,17 +54,21 @@ import reactor.core.scheduler.Schedulers;
  * is read, whatever their sizes.
  *
  * <p><b>Threads.</b> One of its own, {@code raft-snapshots-NODE}: all that touches a file is done there, in small steps, so
- * that several snapshots go on side by side. The thread lives until the store is closed.
+ * that several snapshots go on side by side. The thread lives until the store is closed. The content of a snapshot is called on
+ * other threads, so a state machine that blocks holds up no other group.
  */
 public final class FileSnapshotStore implements SnapshotStore {
     private static final Logger log = LoggerFactory.getLogger(FileSnapshotStore.class);
     private static final int BUFFERS_IN_FLIGHT = 4;
-    private static final Duration AGAIN = Duration.ofMillis(100);
 
     private final SnapshotConfig config;
     private final Disk disk;
     private final Set<AutoCloseable> streams = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger taken = new AtomicInteger();
+    private final StreamPlaces places;
+
+    /** By group, how many requests were taken and have not ended. */
+    private final Map<String, Integer> taken = new ConcurrentHashMap<>();
+
     private @Nullable Opened opened;
     private volatile boolean closed;
 
@@ -67,7 +79,7 @@ public final class FileSnapshotStore implements SnapshotStore {
      * @param done once the directory is read
      * @param end ends the thread, which closes all files after its last task
      */
-    private record Opened(Path root, SnapshotShelf shelf, Scheduler thread, Mono<Void> done, Mono<Void> end) {}
+    private record Opened(Path root, SnapshotShelf shelf, FirstStateFiles firsts, Scheduler thread, Mono<Void> done, Mono<Void> end) {}
 
     /** A store with {@link SnapshotConfig#defaults}, as {@link java.util.ServiceLoader} makes it; inert until opened. */
     public FileSnapshotStore() {
@@ -82,6 +94,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     FileSnapshotStore(SnapshotConfig config, Disk disk) {
         this.config = config;
         this.disk = disk;
+        this.places = new StreamPlaces(config.maxStreams());
     }
 
     @Override
@@ -112,52 +125,75 @@ public final class FileSnapshotStore implements SnapshotStore {
                 .timeout(config.maxWait(), RaftSchedulers.timers())
                 .doOnTerminate(shelf::close)
                 .cache(); // goes on where nobody waits for it any more
-        opened = new Opened(directory, shelf, thread, done, end);
+        opened = new Opened(directory, shelf, new FirstStateFiles(directory, owner, log, disk), thread, done, end);
         return done;
     }
 
     @Override
     public Mono<SnapshotMetadata> latest(String groupId) {
-        return onceOpen(store -> run(store.thread, () -> store.shelf.latest(groupId))
+        return onceOpen(groupId, store -> run(store.thread, () -> store.shelf.latest(groupId))
                         .onErrorMap(FileSystemException.class, failed -> unreadable(store.root, failed)))
                 .singleOrEmpty();
     }
 
     @Override
     public Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
-        return onceOpen(store -> stream(
+        return SavedContent.use(content, buffers -> onceOpen(metadata.getGroupId(), store -> stream(
                         store,
+                        new Turn(false),
                         () -> store.shelf.begin(metadata, streams.isEmpty()),
-                        writer -> write(store, writer, content),
+                        (writer, turn) -> write(store, writer, turn, buffers, store.shelf::add),
                         writer -> () -> store.shelf.discard(writer)))
+                .singleOrEmpty());
+    }
+
+    @Override
+    public Mono<Void> saveFirstState(String groupId, String part, Flux<ByteBuffer> content) {
+        return SavedContent.use(content, buffers -> onceOpen(groupId, store -> stream(
+                        store,
+                        new Turn(false),
+                        () -> store.firsts.begin(groupId, part),
+                        (writer, turn) -> write(store, writer, turn, buffers, whole -> {}),
+                        writer -> writer::close))
+                .then());
+    }
+
+    @Override
+    public Mono<Flux<ByteBuffer>> firstState(String groupId, String part) {
+        Flux<ByteBuffer> content = onceOpen(groupId, store -> read(store, () -> store.firsts.read(groupId, part)));
+        return onceOpen(groupId, store -> run(store.thread, () -> store.firsts.has(groupId, part) ? content : null))
                 .singleOrEmpty();
     }
 
     @Override
     public Mono<Long> marked(SnapshotMetadata snapshot) {
-        return onceOpen(store -> run(store.thread, () -> store.shelf.keepTwo(snapshot)))
+        return onceOpen(snapshot.getGroupId(), store -> run(store.thread, () -> store.shelf.keepTwo(snapshot)))
                 .singleOrEmpty();
     }
 
     @Override
     public Mono<Void> discard(SnapshotMetadata snapshot) {
-        return onceOpen(store -> step(store.thread, () -> store.shelf.discard(snapshot)))
+        return onceOpen(snapshot.getGroupId(), store -> step(store.thread, () -> store.shelf.discard(snapshot)))
                 .then();
     }
 
     @Override
     public Flux<ByteBuffer> load(SnapshotMetadata snapshot) {
-        return onceOpen(store -> stream(
-                        store,
-                        () -> new SnapshotReader(store.shelf.file(snapshot), config.chunkBytes()),
-                        reader -> run(store.thread, () -> chunk(reader))
-                                .repeat(() -> !reader.ended())
-                                .concatMapIterable(buffers -> buffers, 1),
-                        reader -> reader::close)
+        return onceOpen(snapshot.getGroupId(), store -> read(
+                        store, () -> new SnapshotReader(store.shelf.file(snapshot), config.chunkBytes()))
                 .onErrorResume(
                         error -> error instanceof SnapshotDamagedException || error instanceof NoSuchFileException,
                         damage -> cleanUp(store, () -> store.shelf.markDamaged(snapshot))
                                 .then(Mono.error(damage))));
+    }
+
+    @Override
+    public Mono<Void> delete(String groupId) {
+        return onceOpen(groupId, store -> step(store.thread, () -> {
+                    store.shelf.delete(groupId);
+                    store.firsts.delete(groupId);
+                }))
+                .then();
     }
 
     @Override
@@ -172,14 +208,20 @@ public final class FileSnapshotStore implements SnapshotStore {
     }
 
     private void closeStreams() throws Exception {
+        places.fail(closedException());
         for (AutoCloseable stream : streams) {
             stream.close();
         }
     }
 
-    private Mono<SnapshotMetadata> write(Opened store, SnapshotWriter writer, Flux<ByteBuffer> content) {
-        return content.cancelOn(RaftSchedulers.offTimers())
-                .timeout(config.maxWait(), Mono.error(this::stoodStill), RaftSchedulers.timers())
+    /** {@code written} is told on the store's thread, before the subscriber. */
+    private Mono<SnapshotMetadata> write(
+            Opened store,
+            SnapshotWriter writer,
+            Turn turn,
+            Flux<ByteBuffer> content,
+            Consumer<SnapshotMetadata> written) {
+        return content.timeout(config.maxWait(), Mono.error(this::stoodStill), RaftSchedulers.timers())
                 .publishOn(store.thread, BUFFERS_IN_FLIGHT)
                 .concatMap(buffer -> {
                     try {
@@ -196,10 +238,39 @@ public final class FileSnapshotStore implements SnapshotStore {
                 .then(run(store.thread, () -> {
                     checkOpen();
                     SnapshotMetadata whole = writer.finish();
-                    store.shelf.add(whole);
+                    written.accept(whole);
                     streams.remove(writer);
+                    places.end(turn);
                     return whole;
                 }));
+    }
+
+    private Flux<ByteBuffer> read(Opened store, Callable<SnapshotReader> open) {
+        return stream(store, new Turn(true), open, (reader, turn) -> chunks(store, reader, turn), file -> file::close);
+    }
+
+    /** A subscriber that takes nothing for {@code maxWait} loses its place until it goes on: its {@code restore} may block for good. */
+    private Flux<ByteBuffer> chunks(Opened store, SnapshotReader reader, Turn turn) {
+        Disposable.Swap patience = Disposables.swap();
+        Mono<List<ByteBuffer>> next = run(store.thread, () -> {
+            List<ByteBuffer> buffers = chunk(reader);
+            if (reader.ended()) {
+                places.end(turn);
+            } else {
+                patience.update(RaftSchedulers.timers()
+                        .schedule(
+                                () -> cleanUp(store, () -> places.free(turn)).subscribe(),
+                                config.maxWait().toMillis(),
+                                TimeUnit.MILLISECONDS));
+            }
+            return buffers;
+        });
+        return Mono.fromRunnable(() -> patience.update(Disposables.disposed()))
+                .then(place(store, turn))
+                .then(next)
+                .repeat(() -> !reader.ended())
+                .doFinally(end -> patience.dispose())
+                .concatMapIterable(buffers -> buffers, 1);
     }
 
     /** The next buffers, a chunk of them: a step for each would cost more than reading it, where they are small. */
@@ -224,21 +295,23 @@ public final class FileSnapshotStore implements SnapshotStore {
      * @param abort what is to be done with the file after an error or a cancel
      */
     private <S extends AutoCloseable, T> Flux<T> stream(
-            Opened store, Callable<S> open, Function<S, Publisher<T>> use, Function<S, Disk.Step> abort) {
+            Opened store,
+            Turn turn,
+            Callable<S> open,
+            BiFunction<S, Turn, Publisher<T>> use,
+            Function<S, Disk.Step> abort) {
         AtomicReference<@Nullable S> begun = new AtomicReference<>();
-        AtomicBoolean isAborted = new AtomicBoolean(); // a cancel may overtake the opening
-        Mono<S> inTurn = run(store.thread, () -> {
-                    checkOpen();
-                    if (!isAborted.get() && streams.size() < config.maxStreams()) {
-                        S file = open.call();
-                        streams.add(file);
-                        begun.set(file);
-                    }
-                    return begun.get();
-                })
-                .repeatWhenEmpty(again -> again.concatMap(attempt -> Mono.delay(AGAIN, RaftSchedulers.timers())));
+        Mono<S> inTurn = place(store, turn).then(run(store.thread, () -> {
+            checkOpen();
+            if (!turn.isOver()) {
+                S file = open.call();
+                streams.add(file);
+                begun.set(file);
+            }
+            return begun.get();
+        }));
         Mono<Void> aborted = cleanUp(store, () -> {
-            isAborted.set(true);
+            places.end(turn);
             S file = begun.get();
             if (file != null) {
                 streams.remove(file);
@@ -247,16 +320,24 @@ public final class FileSnapshotStore implements SnapshotStore {
         });
         return Flux.usingWhen(
                 Mono.just(begun),
-                any -> inTurn.flatMapMany(use),
+                any -> inTurn.flatMapMany(file -> use.apply(file, turn)),
                 any -> Mono.empty(),
                 (any, error) -> aborted,
                 any -> aborted);
     }
 
+    /** Completes on the store's thread, once the stream has a place. */
+    private Mono<Void> place(Opened store, Turn turn) {
+        return Mono.<Void>create(sink -> store.thread.schedule(() -> places.await(turn, sink)))
+                .onErrorMap(RejectedExecutionException.class, ended -> closedException());
+    }
+
     /** Where this fails, the error that ended the stream is still the one to be told. */
-    private static Mono<Void> cleanUp(Opened store, Disk.Step work) {
+    private Mono<Void> cleanUp(Opened store, Disk.Step work) {
         return step(store.thread, work).onErrorResume(failed -> {
-            log.warn("what is left of a snapshot in {} goes at the next start: {}", store.root, failed.toString());
+            if (!closed) { // else the store has closed its files itself
+                log.warn("what is left of a snapshot in {} goes at the next start: {}", store.root, failed.toString());
+            }
             return Mono.empty();
         });
     }
@@ -283,19 +364,19 @@ public final class FileSnapshotStore implements SnapshotStore {
                 .onErrorMap(RejectedExecutionException.class, ended -> closedException());
     }
 
-    /** Does the work once the store is open. What waits takes memory, so too much of it is refused. */
-    private <T> Flux<T> onceOpen(Function<Opened, Publisher<T>> work) {
+    /** Does the work once the store is open. What waits takes memory, so too much of one group is refused. */
+    private <T> Flux<T> onceOpen(String groupId, Function<Opened, Publisher<T>> work) {
         return Flux.using(
-                taken::incrementAndGet,
+                () -> taken.merge(groupId, 1, Integer::sum),
                 place -> {
                     Opened store = store();
                     return place <= (long) config.maxStreams() + config.maxQueued()
                             ? store.done.thenMany(work.apply(store))
                             : Mono.error(new IllegalStateException("the snapshot store does " + config.maxStreams()
                                     + " things at a time (maxStreams), and " + config.maxQueued()
-                                    + " wait (maxQueued); try later"));
+                                    + " wait (maxQueued) for group " + groupId + "; try later"));
                 },
-                place -> taken.decrementAndGet());
+                place -> taken.computeIfPresent(groupId, (id, count) -> count == 1 ? null : count - 1));
     }
 
     private synchronized Opened store() {

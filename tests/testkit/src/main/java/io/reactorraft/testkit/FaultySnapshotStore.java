@@ -72,6 +72,21 @@ final class FaultySnapshotStore implements SnapshotStore {
     }
 
     @Override
+    public Mono<Void> saveFirstState(String groupId, String part, Flux<ByteBuffer> content) {
+        return store.saveFirstState(groupId, part, content);
+    }
+
+    @Override
+    public Mono<Flux<ByteBuffer>> firstState(String groupId, String part) {
+        return store.firstState(groupId, part);
+    }
+
+    @Override
+    public Mono<Void> delete(String groupId) {
+        return store.delete(groupId);
+    }
+
+    @Override
     public Mono<Void> close() {
         return store.close();
     }

@@ -9,10 +9,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -27,6 +30,7 @@ public final class InMemoryDisk {
 
     private final Map<Path, Directory> directories = new HashMap<>();
     private final Map<Path, Map<String, InMemorySnapshot>> snapshots = new HashMap<>();
+    private final Map<FirstStates, Map<String, List<ByteString>>> firstStates = new HashMap<>();
     private final List<Pending> pending = new ArrayList<>();
     private final LongSupplier dataIds;
     private boolean held;
@@ -109,14 +113,48 @@ public final class InMemoryDisk {
         }
     }
 
-    /** The log of a group, for the store that holds the directory. */
+    /** The log of a group, for the store that holds the directory. That of a deleted group is empty. */
     synchronized InMemoryLog log(Path path, Object holder, String groupId) {
+        return held(path, holder).logs.computeIfAbsent(groupId, none -> new InMemoryLog());
+    }
+
+    synchronized Set<String> groups(Path path, Object holder) {
+        return held(path, holder).logs.entrySet().stream()
+                .filter(group -> !group.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    synchronized void delete(Path path, Object holder, String groupId) {
+        Directory directory = held(path, holder);
+        InMemoryLog log = directory.logs.remove(groupId);
+        if (log != null && !log.isEmpty()) {
+            directory.deleted.add(groupId);
+        }
+    }
+
+    synchronized boolean isDeleted(Path path, Object holder, String groupId) {
+        return held(path, holder).deleted.contains(groupId);
+    }
+
+    synchronized void reuse(Path path, Object holder, String groupId) {
+        held(path, holder).deleted.remove(groupId);
+    }
+
+    private Directory held(Path path, Object holder) {
         Directory directory = directories.get(path);
         if (directory == null || directory.holder != holder) {
             throw new IllegalStateException("the log in " + path + " lost its power; open it anew");
         }
-        return directory.logs.computeIfAbsent(groupId, none -> new InMemoryLog());
+        return directory;
     }
+
+    /** The first states of a group, by part; its user guards them by this disk. */
+    synchronized Map<String, List<ByteString>> firstStates(Path path, ByteString dataId, String groupId) {
+        return firstStates.computeIfAbsent(new FirstStates(path, dataId, groupId), none -> new HashMap<>());
+    }
+
+    private record FirstStates(Path directory, ByteString dataId, String groupId) {}
 
     /** The snapshots in a directory, by id; its user guards them by this disk. */
     synchronized Map<String, InMemorySnapshot> snapshots(Path path) {
@@ -127,6 +165,7 @@ public final class InMemoryDisk {
     public synchronized InMemoryDisk copyOfSnapshots() {
         InMemoryDisk copy = new InMemoryDisk();
         snapshots.forEach((path, each) -> copy.snapshots.put(path, new HashMap<>(each)));
+        firstStates.forEach((whose, each) -> copy.firstStates.put(whose, new HashMap<>(each)));
         return copy;
     }
 
@@ -172,6 +211,7 @@ public final class InMemoryDisk {
     private static final class Directory {
         private final Owner owner;
         private final Map<String, InMemoryLog> logs = new HashMap<>();
+        private final Set<String> deleted = new HashSet<>();
         private @Nullable Object holder;
 
         Directory(String clusterId, String nodeId, ByteString dataId) {

@@ -61,6 +61,11 @@ final class InMemoryLog implements LogView {
         return mark.getIndex() == 0 ? null : mark;
     }
 
+    /** Whether nothing was ever written. */
+    synchronized boolean isEmpty() {
+        return lastIndex() == 0 && hardState.equals(HardState.getDefaultInstance());
+    }
+
     synchronized HardState hardState() {
         return hardState;
     }

@@ -10,8 +10,12 @@ import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -25,6 +29,7 @@ import reactor.core.publisher.Mono;
  */
 public final class InMemoryLogStore implements LogStore {
     private final InMemoryDisk disk;
+    private final Map<Object, String> groupsByNode = new ConcurrentHashMap<>();
     private @Nullable Owner owner;
     private @Nullable Path directory;
     private boolean closed;
@@ -80,7 +85,48 @@ public final class InMemoryLogStore implements LogStore {
 
     @Override
     public LogView view(String groupId) {
+        if (disk.isDeleted(directory(), this, groupId)) {
+            throw new StartRefusedException(StartRefusedException.Kind.WIPED, deleted(groupId));
+        }
         return log(groupId);
+    }
+
+    @Override
+    public Set<String> groups() {
+        return disk.groups(directory(), this);
+    }
+
+    @Override
+    public Disposable attach(String groupId) {
+        Object node = new Object();
+        groupsByNode.put(node, groupId);
+        return () -> groupsByNode.remove(node);
+    }
+
+    @Override
+    public Mono<Void> delete(String groupId) {
+        return Mono.defer(() -> {
+                    Path open = directory();
+                    if (groupsByNode.containsValue(groupId)) {
+                        throw new IllegalStateException("group " + groupId + " has a running node: stop the node first");
+                    }
+                    return disk.write(() -> disk.delete(open, this, groupId));
+                })
+                .cache();
+    }
+
+    @Override
+    public Mono<Void> reuse(String groupId) {
+        return Mono.defer(() -> {
+                    Path open = directory();
+                    return disk.write(() -> disk.reuse(open, this, groupId));
+                })
+                .cache();
+    }
+
+    private static String deleted(String groupId) {
+        return "group " + groupId + " was deleted from this log; use another group id, or call LogStore.reuse once every"
+                + " member has deleted the group";
     }
 
     @Override
@@ -128,17 +174,24 @@ public final class InMemoryLogStore implements LogStore {
 
     private Mono<Void> write(String groupId, Consumer<InMemoryLog> change) {
         return Mono.defer(() -> {
+                    if (disk.isDeleted(directory(), this, groupId)) {
+                        throw new IllegalArgumentException(deleted(groupId));
+                    }
                     InMemoryLog log = log(groupId);
                     return disk.write(() -> change.accept(log));
                 })
                 .cache();
     }
 
-    private synchronized InMemoryLog log(String groupId) {
+    private InMemoryLog log(String groupId) {
+        return disk.log(directory(), this, groupId);
+    }
+
+    private synchronized Path directory() {
         Path open = directory;
         if (closed || open == null) {
             throw new IllegalStateException(closed ? "the log is closed" : "the log is not open: call open() first");
         }
-        return disk.log(open, this, groupId);
+        return open;
     }
 }

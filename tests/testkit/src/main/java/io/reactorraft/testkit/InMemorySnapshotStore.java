@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscription;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -106,12 +107,49 @@ public final class InMemorySnapshotStore implements SnapshotStore {
 
     @Override
     public Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
-        return Mono.defer(() -> {
-            store();
-            return content.limitRate(BUFFERS_IN_FLIGHT)
-                    .map(InMemorySnapshotStore::copy)
-                    .collectList()
-                    .map(buffers -> keep(metadata, buffers));
+        return copy(content).map(buffers -> keep(metadata, buffers));
+    }
+
+    @Override
+    public Mono<Void> saveFirstState(String groupId, String part, Flux<ByteBuffer> content) {
+        return copy(content)
+                .doOnNext(buffers -> {
+                    synchronized (disk) {
+                        firstStates(groupId).put(part, buffers);
+                    }
+                })
+                .then();
+    }
+
+    @Override
+    public Mono<Flux<ByteBuffer>> firstState(String groupId, String part) {
+        return Mono.fromCallable(() -> {
+                    synchronized (disk) {
+                        return firstStates(groupId).get(part);
+                    }
+                })
+                .map(buffers -> Flux.fromIterable(buffers).map(ByteString::asReadOnlyByteBuffer));
+    }
+
+    private Map<String, List<ByteString>> firstStates(String groupId) {
+        Opened store = store();
+        return disk.firstStates(store.directory, store.owner.dataId(), groupId);
+    }
+
+    @Override
+    public Mono<Void> delete(String groupId) {
+        return Mono.fromRunnable(() -> {
+            synchronized (disk) {
+                Opened store = store();
+                if (store.log.snapshotMark(groupId).getIndex() > 0) {
+                    throw new IllegalStateException(
+                            "the log needs a snapshot of group " + groupId + ": delete the group from the log first");
+                }
+                store.snapshots
+                        .values()
+                        .removeIf(each -> each.metadata().getGroupId().equals(groupId));
+                firstStates(groupId).clear();
+            }
         });
     }
 
@@ -208,6 +246,20 @@ public final class InMemorySnapshotStore implements SnapshotStore {
                     whole.getSnapshotId(), new InMemorySnapshot(whole, store.owner.dataId(), List.copyOf(buffers)));
             return whole;
         }
+    }
+
+    private Mono<List<ByteString>> copy(Flux<ByteBuffer> content) {
+        return Mono.defer(() -> {
+            try {
+                store();
+            } catch (IllegalStateException notOpen) {
+                content.doOnSubscribe(Subscription::cancel).subscribe(buffer -> {}, failed -> {});
+                throw notOpen;
+            }
+            return content.limitRate(BUFFERS_IN_FLIGHT)
+                    .map(buffer -> copy(buffer))
+                    .collectList();
+        });
     }
 
     private static ByteString copy(ByteBuffer buffer) {

@@ -39,8 +39,8 @@ public final class SnapshotReader implements AutoCloseable {
         this.chunkBytes = chunkBytes;
         this.channel = FileChannel.open(file, StandardOpenOption.READ);
         try {
-            this.input = new BufferedInputStream(Channels.newInputStream(channel), chunkBytes);
             this.size = channel.size();
+            this.input = new BufferedInputStream(Channels.newInputStream(channel), (int) Math.min(chunkBytes, size + 1));
             this.head = readHead();
             this.begin = offset;
         } catch (IOException | RuntimeException failed) {

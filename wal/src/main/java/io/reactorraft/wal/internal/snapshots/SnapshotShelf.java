@@ -17,6 +17,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,8 +54,8 @@ public final class SnapshotShelf {
     private final int chunkBytes;
     private final SnapshotRoom room;
 
-    /** Those whose heads were read, or that were written here. */
-    private final List<SnapshotMetadata> held = new ArrayList<>();
+    /** By group, those whose heads were read, or that were written here. */
+    private final Map<String, List<SnapshotMetadata>> held = new HashMap<>();
 
     private final Set<String> verified = new HashSet<>();
 
@@ -100,7 +102,7 @@ public final class SnapshotShelf {
         for (Path file : Directories.list(directory, SnapshotName::isTemporary)) {
             Files.deleteIfExists(file);
         }
-        for (SnapshotMetadata each : List.copyOf(held)) {
+        for (SnapshotMetadata each : allHeld()) {
             SnapshotMetadata mark = marks.snapshotMark(each.getGroupId());
             boolean marked = each.getSnapshotId().equals(mark.getSnapshotId());
             if (!marked && each.getIndex() >= mark.getIndex()) {
@@ -175,7 +177,7 @@ public final class SnapshotShelf {
 
     /** A snapshot was written. */
     public void add(SnapshotMetadata metadata) {
-        held.add(metadata);
+        hold(metadata);
         verified.add(metadata.getSnapshotId());
         unmarked.add(metadata.getSnapshotId());
     }
@@ -187,7 +189,10 @@ public final class SnapshotShelf {
     }
 
     private void forget(SnapshotMetadata metadata) {
-        held.removeIf(each -> each.getSnapshotId().equals(metadata.getSnapshotId()));
+        held.computeIfPresent(metadata.getGroupId(), (group, snapshots) -> {
+            snapshots.removeIf(each -> each.getSnapshotId().equals(metadata.getSnapshotId()));
+            return snapshots.isEmpty() ? null : snapshots;
+        });
         verified.remove(metadata.getSnapshotId());
         unmarked.remove(metadata.getSnapshotId());
         damaged.remove(metadata.getSnapshotId());
@@ -200,6 +205,24 @@ public final class SnapshotShelf {
                 marks.snapshotMark(metadata.getGroupId()).getSnapshotId().equals(id);
         if (!marked && unmarked.contains(id)) {
             remove(metadata);
+        }
+    }
+
+    /** Removes the snapshots of a group that the log no longer has, also those that another store has written since this one opened. */
+    public void delete(String groupId) throws IOException {
+        if (marks.snapshotMark(groupId).getIndex() > 0) {
+            throw new IllegalStateException(
+                    "the log needs a snapshot of group " + groupId + ": delete the group from the log first");
+        }
+        Set<Path> known = allHeld().stream().map(this::file).collect(Collectors.toSet());
+        for (Path file : Directories.list(directory, each -> SnapshotName.isSnapshot(each) && !known.contains(each))) {
+            hold(file);
+        }
+        for (SnapshotMetadata each : held(groupId)) {
+            remove(each);
+        }
+        if (Files.isDirectory(directory)) {
+            Directories.sync(directory); // or a later group of this id might find them after a loss of power
         }
     }
 
@@ -216,12 +239,12 @@ public final class SnapshotShelf {
     public long keepTwo(SnapshotMetadata mark) throws IOException {
         unmarked.remove(mark.getSnapshotId());
         List<SnapshotMetadata> gone =
-                held.stream().filter(each -> !Files.exists(file(each))).toList();
+                held(mark.getGroupId()).stream().filter(each -> !Files.exists(file(each))).toList();
         gone.forEach(this::forget);
         if (gone.stream().anyMatch(each -> each.getSnapshotId().equals(mark.getSnapshotId()))) {
             throw new NoSuchFileException(file(mark).toString());
         }
-        for (SnapshotMetadata each : List.copyOf(held)) {
+        for (SnapshotMetadata each : held(mark.getGroupId())) {
             if (isOvertaken(each, mark)) {
                 remove(each);
             }
@@ -235,7 +258,7 @@ public final class SnapshotShelf {
 
     private boolean isOvertaken(SnapshotMetadata each, SnapshotMetadata mark) {
         String id = each.getSnapshotId();
-        if (!each.getGroupId().equals(mark.getGroupId()) || id.equals(mark.getSnapshotId())) {
+        if (id.equals(mark.getSnapshotId())) {
             return false;
         }
         return each.getIndex() == mark.getIndex()
@@ -298,7 +321,7 @@ public final class SnapshotShelf {
 
     private void hold(Path file) throws IOException {
         SnapshotFileHead head;
-        try (SnapshotReader reader = new SnapshotReader(file, chunkBytes)) {
+        try (SnapshotReader reader = new SnapshotReader(file, Disk.PAGE)) {
             head = reader.head();
         } catch (SnapshotDamagedException damaged) {
             log.warn("{}; it is passed over", damaged.getMessage());
@@ -320,16 +343,28 @@ public final class SnapshotShelf {
                             + "; put back the files that belong together, or move it away");
         }
         if (file.equals(file(head.getMetadata()))) {
-            held.add(head.getMetadata());
+            hold(head.getMetadata());
         } else {
             log.warn("{} is not the snapshot that its name says, and is passed over", file);
         }
     }
 
+    private void hold(SnapshotMetadata snapshot) {
+        held.computeIfAbsent(snapshot.getGroupId(), group -> new ArrayList<>()).add(snapshot);
+    }
+
+    private List<SnapshotMetadata> held(String groupId) {
+        return List.copyOf(held.getOrDefault(groupId, List.of()));
+    }
+
+    private List<SnapshotMetadata> allHeld() {
+        return held.values().stream().flatMap(List::stream).toList();
+    }
+
     /** The snapshots before the marked one, newest first. */
     private List<SnapshotMetadata> older(SnapshotMetadata mark) {
-        return held.stream()
-                .filter(each -> each.getGroupId().equals(mark.getGroupId()) && each.getIndex() < mark.getIndex())
+        return held(mark.getGroupId()).stream()
+                .filter(each -> each.getIndex() < mark.getIndex())
                 .sorted(Comparator.comparingLong(SnapshotMetadata::getIndex).reversed())
                 .toList();
     }

@@ -30,13 +30,17 @@ public final class SnapshotWriter implements AutoCloseable {
     /** No rest is longer, however slow the disk: whoever sends the snapshot waits meanwhile. */
     private static final Duration MAX_REST = Duration.ofSeconds(1);
 
+    /** Most snapshots of many groups are small, and memory outside the heap is given back late. */
+    private static final int FIRST_CHUNK_BYTES = 16 << 10;
+
     private final SnapshotMetadata metadata;
     private final Path file;
     private final Path temporary;
     private final SnapshotRoom room;
     private final FileChannel channel;
-    private final ByteBuffer chunk;
+    private final int chunkBytes;
     private final CRC32C content = new CRC32C();
+    private ByteBuffer chunk;
     private long contentBytes;
     private long unsynced;
     private long owedNanos;
@@ -47,7 +51,8 @@ public final class SnapshotWriter implements AutoCloseable {
         this.room = room;
         this.file = room.directory().resolve(SnapshotName.of(metadata));
         this.temporary = file.resolveSibling(file.getFileName() + SnapshotName.TEMPORARY_SUFFIX);
-        this.chunk = ByteBuffer.allocateDirect(chunkBytes).order(ByteOrder.LITTLE_ENDIAN);
+        this.chunkBytes = chunkBytes;
+        this.chunk = direct(Math.min(chunkBytes, FIRST_CHUNK_BYTES));
         this.channel = FileRights.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try {
             head(SnapshotFileHead.newBuilder()
@@ -145,7 +150,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
     private void integer(int value) throws IOException {
         if (chunk.remaining() < Integer.BYTES) {
-            flush();
+            makeRoom();
         }
         chunk.putInt(value);
     }
@@ -154,11 +159,23 @@ public final class SnapshotWriter implements AutoCloseable {
         int end = buffer.limit();
         while (buffer.position() < end) {
             if (!chunk.hasRemaining()) {
-                flush();
+                makeRoom();
             }
             int next = Math.min(chunk.remaining(), end - buffer.position()); // its position may be near the largest int
             chunk.put(buffer.limit(buffer.position() + next));
         }
+    }
+
+    private void makeRoom() throws IOException {
+        if (chunkBytes - chunk.capacity() >= Integer.BYTES) {
+            chunk = direct((int) Math.min(chunkBytes, 8L * chunk.capacity())).put(chunk.flip());
+        } else {
+            flush();
+        }
+    }
+
+    private static ByteBuffer direct(int bytes) {
+        return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private void flush() throws IOException {
