@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param silence the time since it last answered a heartbeat; null if this node does not lead, or it never answered
  * @param contact the connection to it; null for this node itself, and if the transport does not know
  * @param standing its term, role and leader by its own account; null if it has not answered
+ * @param succession its priority, and whether it could take the leadership; null if this node has heard nothing of either
  */
 public record Peer(
         Member member,
@@ -19,7 +20,19 @@ public record Peer(
         @Nullable Progress progress,
         @Nullable Duration silence,
         @Nullable Contact contact,
-        @Nullable Standing standing) {
+        @Nullable Standing standing,
+        @Nullable Succession succession) {
+
+    /** A peer of whose priority nothing is known. */
+    public Peer(
+            Member member,
+            boolean active,
+            @Nullable Progress progress,
+            @Nullable Duration silence,
+            @Nullable Contact contact,
+            @Nullable Standing standing) {
+        this(member, active, progress, silence, contact, standing, null);
+    }
 
     /** A peer of whose connection nothing is known. */
     public Peer(Member member, boolean active, @Nullable Progress progress) {
@@ -63,4 +76,13 @@ public record Peer(
             long term,
             @Nullable String votedFor,
             @Nullable String leaderId) {}
+
+    /**
+     * A member as the next leader.
+     *
+     * @param priority its {@link RaftNodeBuilder#leaderPriority}; 0 for members up to release 0.5
+     * @param obstacle why a leader would not hand over to it now, for people: {@code it restores a snapshot}, for instance. Null if
+     *     nothing speaks against it. Only a leader knows whether a member is behind or silent
+     */
+    public record Succession(int priority, @Nullable String obstacle) {}
 }

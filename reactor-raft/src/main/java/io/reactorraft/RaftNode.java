@@ -2,6 +2,7 @@ package io.reactorraft;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -92,21 +93,34 @@ public interface RaftNode<C, R> {
     /**
      * Says that this node stops soon. A node with a {@link Discovery} gives its vote and its leadership away, and goes on as a learner that
      * keeps its locks. It joins no other group. Completes once that is done, or nobody can take the vote, and never fails. With fixed
-     * members it does nothing.
+     * members it only keeps leaders from handing over to this node.
      */
     default Mono<Void> prepareToStop() {
         return Mono.empty();
     }
 
     /**
-     * Has a leader with a {@link Discovery} wait for running work before a planned handover: {@link #transferLeadership}, {@link
-     * #prepareToStop}, or a change of the voters. With fixed members it does nothing.
+     * Has a leader wait for running work before it hands over for a {@linkplain RaftNodeBuilder#leaderPriority priority}. If the drain
+     * fails, that handover is put off. A leader with a {@link Discovery} also waits before any other planned handover: {@link
+     * #transferLeadership}, {@link #prepareToStop}, or a change of the voters.
      *
      * @param drain stops new work, and completes once running work has ended; it limits its own time. Its argument completes when the
      *     handover has succeeded or failed, so that work may begin again, and never after {@link #prepareToStop}
      * @return removes the hook
      */
     default Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
+        return Disposables.single();
+    }
+
+    /**
+     * Lets the application put off or decline a handover for a {@linkplain RaftNodeBuilder#leaderPriority priority}. Guards come before
+     * {@link #beforeHandover}, and are called on the signal thread.
+     *
+     * @param guard gets the id of the successor, and the handover, which begins when it is subscribed to. If the guard's result ends
+     *     without that, the leader asks again after ten election timeouts. The result is cancelled if the handover is due no longer
+     * @return removes the guard
+     */
+    default Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
         return Disposables.single();
     }
 
@@ -171,7 +185,8 @@ public interface RaftNode<C, R> {
      * at once if it leads already. Proposals fail with {@link RaftException.Overloaded} meanwhile. With a {@link Discovery},
      * a learner may be named, too: it gets a vote first.
      *
-     * <p>Errors: {@link RaftException.Rejected} if there is no such voter; {@link RaftException.NotLeader} if no leader
+     * <p>Errors: {@link RaftException.Rejected} if there is no such voter, or it has an {@linkplain Peer.Succession#obstacle obstacle}:
+     * it is down or has not caught up, for instance. Writes go on then. {@link RaftException.NotLeader} if no leader
      * is known, or another member took over; {@link RaftException.OutcomeUnknown} after two election timeouts: the old
      * leader goes on, but {@code toId} may still take over.
      */

@@ -62,8 +62,12 @@ public final class VirtualNode {
             long seed) {}
 
     /** What simulations leave as it is, and tests of this package do not. */
-    record Special(Set<String> foundWithout, NodeSettings.@Nullable Force force, RaftMetrics metrics, Tracing tracing) {
-        static final Special NONE = new Special(Set.of(), null, RaftMetrics.NONE, Tracing.NONE);
+    record Special(
+            Set<String> foundWithout,
+            NodeSettings.@Nullable Force force,
+            RaftMetrics metrics,
+            Tracing tracing,
+            int leaderPriority) {
     }
 
     /** The state machine of a node that only takes part in elections, as {@link RaftNode#builder(String)} has it. */
@@ -79,7 +83,18 @@ public final class VirtualNode {
     /** The same, with parts beside the application's state. */
     public static <C, R> RaftNode<C, R> create(
             Place place, StateMachine<C, R> stateMachine, Map<String, StateMachine<?, ?>> parts, Clockwork clockwork) {
-        return create(place, Special.NONE, new Machines<>(stateMachine, parts), clockwork);
+        return create(place, stateMachine, parts, clockwork, 0);
+    }
+
+    /** The same, with a {@link RaftNodeBuilder#leaderPriority}. */
+    public static <C, R> RaftNode<C, R> create(
+            Place place,
+            StateMachine<C, R> stateMachine,
+            Map<String, StateMachine<?, ?>> parts,
+            Clockwork clockwork,
+            int leaderPriority) {
+        Special special = new Special(Set.of(), null, RaftMetrics.NONE, Tracing.NONE, leaderPriority);
+        return create(place, special, new Machines<>(stateMachine, parts), clockwork);
     }
 
     static <C, R> RaftNode<C, R> create(Place place, Special special, Machines<C, R> machines, Clockwork clockwork) {
@@ -95,7 +110,9 @@ public final class VirtualNode {
                         Path.of("simulated", self.id()),
                         place.config(),
                         place.joinVia(),
-                        special.force()),
+                        special.force(),
+                        0,
+                        special.leaderPriority()),
                 new NodeServices(
                         place.transport(),
                         true,

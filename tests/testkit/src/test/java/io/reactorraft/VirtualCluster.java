@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Whole nodes, with their real runtime, on one thread and virtual time: a seed gives one run. */
@@ -48,6 +50,9 @@ public final class VirtualCluster {
     private final Set<String> withoutStateMachine = new HashSet<>();
     private boolean first;
     private int wantedVersion = Integer.MAX_VALUE;
+    private final Map<String, Integer> priorities = new HashMap<>();
+    private final Map<String, Duration> restoreTimes = new HashMap<>();
+    private final Map<String, Duration> applyDelays = new HashMap<>();
     private final Map<String, Integer> starts = new HashMap<>();
     private final Map<String, Duration> clocks = new HashMap<>();
     private final List<Member> members = new ArrayList<>();
@@ -80,6 +85,30 @@ public final class VirtualCluster {
     public VirtualCluster tracing(Tracing followedBy) {
         this.tracing = followedBy;
         return this;
+    }
+
+    /** From its next start on the node has this priority. */
+    public VirtualCluster priority(String id, int priority) {
+        priorities.put(id, priority);
+        return this;
+    }
+
+    /** From now on the node's state machine takes so long to restore a snapshot. */
+    public void restoresIn(String id, Duration duration) {
+        restoreTimes.put(id, duration);
+    }
+
+    /** The node's apply thread begins each turn so much later. Call it before the node's start, with zero if need be. */
+    public VirtualCluster appliesAfter(String id, Duration delay) {
+        applyDelays.put(id, delay);
+        return this;
+    }
+
+    private Scheduler applyThread(String id) {
+        return applyDelays.containsKey(id)
+                ? Schedulers.fromExecutor(task ->
+                        time.schedule(task, Objects.requireNonNull(applyDelays.get(id)).toNanos(), TimeUnit.NANOSECONDS))
+                : time;
     }
 
     /** All nodes, started, with a leader. */
@@ -228,6 +257,9 @@ public final class VirtualCluster {
         Journal journal = new Journal(id);
         journal.version = rules.getOrDefault(id, 1);
         journal.first = first;
+        journal.restoring = Mono.defer(() -> Mono.justOrEmpty(restoreTimes.get(id)))
+                .flatMap(duration -> Mono.delay(duration, time))
+                .then();
         RaftNode<String, Long> node = create(id, new Machines<>(program(id, journal), partsOf(id)));
         machines.put(id, journal);
         node.closed().subscribe(ending -> journal.ending = ending, failure -> journal.failure = failure);
@@ -254,11 +286,12 @@ public final class VirtualCluster {
                                 id + " " + metric + " " + peer,
                                 value,
                                 (before, now) -> metric.kind() == Metric.Kind.COUNTER ? before + now : now),
-                        tracing),
+                        tracing,
+                        priorities.getOrDefault(id, 0)),
                 program,
                 new VirtualNode.Clockwork(
                         time,
-                        time,
+                        applyThread(id),
                         time,
                         () -> Instant.ofEpochMilli(time.now(TimeUnit.MILLISECONDS))
                                 .plus(clocks.getOrDefault(id, Duration.ZERO)),
@@ -356,6 +389,7 @@ public final class VirtualCluster {
         private int version = 1;
         private Supplier<Integer> wanted = this::version;
         private boolean first;
+        private Mono<Void> restoring = Mono.empty();
         private @Nullable RuntimeException unrestorable;
         private @Nullable Throwable uncapturable;
         private @Nullable Ending ending;
@@ -474,7 +508,7 @@ public final class VirtualCluster {
                 return Mono.error(unrestorable);
             }
             commands.clear();
-            return snapshot.map(Codec.utf8()::decode).doOnNext(commands::add).then();
+            return snapshot.map(Codec.utf8()::decode).doOnNext(commands::add).then(restoring);
         }
     }
 }

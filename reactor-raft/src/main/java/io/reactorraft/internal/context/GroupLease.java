@@ -38,6 +38,11 @@ public interface GroupLease {
         return "";
     }
 
+    /** Whether this leader has heard lately that the member could renew the lease. */
+    default boolean isStoreReachedBy(String peerId) {
+        return true;
+    }
+
     /** What this node shows when it asks to join. */
     default ByteString proof() {
         return ByteString.EMPTY;

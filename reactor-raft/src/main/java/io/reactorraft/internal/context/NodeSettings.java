@@ -67,12 +67,6 @@ public record NodeSettings(
      */
     public record Force(String nodeId, long lastIndex, Consumer<String> report) {}
 
-    /** The same settings with this priority. */
-    public NodeSettings withLeaderPriority(int priority) {
-        return new NodeSettings(
-                clusterId, groupId, self, listen, members, foundWithout, dataDir, config, seeds, force, maxVoters, priority);
-    }
-
     public String id() {
         return self.id();
     }

@@ -11,6 +11,7 @@ import io.reactorraft.Role;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.StoreStatus;
 import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.internal.leadership.HandoverDrains;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.GroupOrigin;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -49,6 +51,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     private final Disposable.Swap running = Disposables.swap();
     private final List<Supplier<? extends Mono<?>>> endHooks = new CopyOnWriteArrayList<>();
     private final List<Function<Mono<Void>, Mono<Void>>> drains = new CopyOnWriteArrayList<>();
+    private final List<BiFunction<String, Mono<Void>, Mono<Void>>> guards = new CopyOnWriteArrayList<>();
     private final Latest<Optional<LocalNode<C, R>>> members;
     private final Latest<Leadership> leaderships;
     private final Latest<String> caughtUp;
@@ -162,6 +165,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     public void made(Tenure<C, R> of, LocalNode<C, R> member) {
         member.beforeHandover(over ->
                 Flux.fromIterable(drains).flatMap(drain -> drain.apply(over)).then());
+        member.groupMembers().aroundPriorityHandover((heir, handover) -> HandoverDrains.inside(guards, heir, handover, instance.signals()));
         instance.signals().post(() -> members.set(Optional.of(member)));
         member.leadership().subscribe(this::show, instance.lifecycle()::fail);
         member.ready().subscribe(nothing -> {}, endedBefore -> {}, () -> hasCaughtUp(of));
@@ -342,6 +346,11 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
         drains.add(drain);
         return () -> drains.remove(drain);
+    }
+
+    Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
+        guards.add(guard);
+        return () -> guards.remove(guard);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Peer;
+import io.reactorraft.RaftStatus;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.store.LeaseTimes;
 import io.reactorraft.internal.store.MemberLease;
@@ -80,12 +81,22 @@ final class RecordWatch {
     private Mono<Sighting> readIfInDoubt() {
         int before = readsInARow;
         readsInARow = 0;
-        return isInOrder()
+        return isInOrder() && !outranksLeader()
                 ? Mono.empty()
                 : store.record()
                         .read()
                         .doOnNext(seen -> readsInARow = before + 1)
                         .onErrorComplete();
+    }
+
+    /** A leader hands over for a priority only to a member that has shown that it reaches the store. */
+    private boolean outranksLeader() {
+        RaftStatus status = member.status();
+        return status.peers().stream()
+                .filter(peer -> peer.member().id().equals(status.leadership().leaderId()))
+                .map(Peer::succession)
+                .anyMatch(leader ->
+                        leader != null && leader.priority() < instance.settings().leaderPriority());
     }
 
     private @Nullable String check() {

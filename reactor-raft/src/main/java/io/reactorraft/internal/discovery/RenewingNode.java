@@ -22,6 +22,7 @@ import io.reactorraft.internal.threads.NodeThreads;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,11 @@ public final class RenewingNode<C, R> implements RaftNode<C, R> {
     @Override
     public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
         return memberships.beforeHandover(drain);
+    }
+
+    @Override
+    public Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
+        return memberships.aroundPriorityHandover(guard);
     }
 
     @Override

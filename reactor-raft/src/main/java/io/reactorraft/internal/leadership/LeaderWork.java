@@ -4,8 +4,11 @@ import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.threads.SerialQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -30,8 +33,12 @@ public final class LeaderWork {
 
     private final MemberDirectory members;
     private final Flux<Leadership> terms;
+    private final SerialQueue signals;
+    private final AtomicInteger calls = new AtomicInteger(); // of leaderOnly, which run
+    private volatile @Nullable Runnable afterLastCall;
 
     public LeaderWork(LeadershipBroadcaster broadcaster, MemberDirectory members) {
+        this.signals = broadcaster.signals();
         this.members = members;
         // One value for each leadership. A later term is another leadership, even if the loss in between was not seen.
         this.terms = broadcaster
@@ -51,11 +58,42 @@ public final class LeaderWork {
                     return Flux.error(new RaftException.OutcomeUnknown(
                             "leadership was lost and the work cancelled; what it had begun may have taken effect"));
                 }
-                return seen.leading() ? LeaderWork.<T>begin(work, seen).materialize() : Flux.error(notLeader(seen));
+                return seen.leading() ? counted(LeaderWork.<T>begin(work, seen)).materialize() : Flux.error(notLeader(seen));
             });
             return told.takeUntil(signal -> !signal.isOnNext())
                     .<T>dematerialize()
                     .singleOrEmpty();
+        });
+    }
+
+    private <T> Flux<T> counted(Flux<T> call) {
+        return call.doFirst(calls::incrementAndGet).doFinally(signal -> {
+            Runnable waiting = calls.decrementAndGet() == 0 ? afterLastCall : null;
+            if (waiting != null) {
+                signals.post(waiting);
+            }
+        });
+    }
+
+    /**
+     * Runs the task at a moment at which no call of {@link #leaderOnly} runs, and then completes. Calls begin on the signal thread, and
+     * the task runs there, so none begins in between. For one subscriber at a time.
+     */
+    Mono<Void> betweenCalls(Runnable task) {
+        return Mono.create(sink -> {
+            AtomicBoolean isDone = new AtomicBoolean();
+            Runnable look = () -> {
+                if (calls.get() == 0 && !isDone.getAndSet(true)) {
+                    task.run();
+                    sink.success();
+                }
+            };
+            afterLastCall = look;
+            sink.onDispose(() -> {
+                isDone.set(true);
+                afterLastCall = null;
+            });
+            signals.post(look);
         });
     }
 

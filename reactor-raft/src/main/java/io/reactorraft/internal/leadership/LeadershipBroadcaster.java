@@ -24,6 +24,7 @@ public final class LeadershipBroadcaster {
     private final Flux<Leadership> ahead;
     private final Flux<Leadership> flux;
     private volatile Leadership latest;
+    private volatile boolean hasWorkEnded;
 
     public LeadershipBroadcaster(String groupId, SerialQueue signals) {
         this.signals = signals;
@@ -48,6 +49,10 @@ public final class LeadershipBroadcaster {
         return ahead;
     }
 
+    SerialQueue signals() {
+        return signals;
+    }
+
     public Leadership latest() {
         return latest;
     }
@@ -64,6 +69,7 @@ public final class LeadershipBroadcaster {
 
     /** Cancels leader-only work for good. {@code cancelled} runs once every cancel has returned. */
     public void endLeaderWork(Runnable cancelled) {
+        hasWorkEnded = true;
         cancelLeaderWork();
         signals.post(leaderWork::tryEmitComplete);
         signals.post(cancelled);
@@ -77,13 +83,31 @@ public final class LeadershipBroadcaster {
 
     /** Begins leader-only work again, if this node still leads. Loop only. */
     void resumeLeaderWork() {
+        signals.post(resumption());
+    }
+
+    /** The same, as a task that the loop posts to the signal thread at once. Loop only. */
+    Runnable resumption() {
         Leadership now = latest;
-        signals.post(() -> leaderWork.tryEmitNext(now));
+        return () -> {
+            if (!hasWorkEnded) {
+                leaderWork.tryEmitNext(now);
+            }
+        };
+    }
+
+    /** As {@link #pauseLeaderWork}, with no other signal in between. Signal thread only. */
+    void pauseLeaderWorkNow() {
+        cancelLeaderWork(latest);
     }
 
     private void cancelLeaderWork() {
         Leadership last = latest;
-        signals.post(() -> leaderWork.tryEmitNext(new Leadership(last.groupId(), last.term(), Role.FOLLOWER, null)));
+        signals.post(() -> cancelLeaderWork(last));
+    }
+
+    private void cancelLeaderWork(Leadership last) {
+        leaderWork.tryEmitNext(new Leadership(last.groupId(), last.term(), Role.FOLLOWER, null));
     }
 
     /** Shows a last change, to no leader, and completes all subscribers. */

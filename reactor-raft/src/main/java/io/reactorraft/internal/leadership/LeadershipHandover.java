@@ -7,6 +7,7 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.proto.Fitness;
 import io.reactorraft.spi.Metric;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,10 +26,14 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>because it is not fit to lead ({@link NodeFitness}), as decided here once a tick;
+ *   <li>because it has won an election with a state that is far behind, and a voter's state is not;
  *   <li>because it has lost its vote. If all voters are new, none could take over before;
  *   <li>because its node stops, or a follower's disk has lost entries: {@link #toAnyVoter};
- *   <li>because somebody names the next leader, or it is to lose its own vote ({@code MembershipPlan}): {@link #to}.
+ *   <li>because somebody names the next leader, or it is to lose its own vote ({@code MembershipPlan}), or for a priority
+ *       ({@link PreferredLeader}): {@link #to}.
  * </ul>
+ *
+ * <p>{@link Successors} knows which members could take over.
  *
  * <p><b>Threads.</b> Loop only.
  */
@@ -45,10 +50,11 @@ public final class LeadershipHandover {
     private final MemberDirectory members;
     private final NodeFitness health;
     private final HandoverDrains drains;
+    private final Successors successors;
     private final List<String> heirs = new ArrayList<>(); // to whom leadership was handed, the latest last
     private List<Alarm> warnedOf = List.of();
     private @Nullable Long handedOverNanos;
-    private @Nullable Long triedAsLearnerNanos;
+    private @Nullable Long triedNanos;
     private int handoversWhileStalled;
     private boolean silent;
     private @Nullable String nominee;
@@ -61,20 +67,32 @@ public final class LeadershipHandover {
         this.members = members;
         this.health = health;
         this.drains = new HandoverDrains(node);
+        this.successors = new Successors(node, members, health);
     }
 
-    /** What a planned handover waits for in a self-managing group. Any thread. */
+    /** Any thread. */
+    public Successors successors() {
+        return successors;
+    }
+
+    /** Any thread. */
+    public NodeFitness health() {
+        return health;
+    }
+
+    /** What a planned handover waits for. Any thread. */
     public HandoverDrains drains() {
         return drains;
     }
 
     /** Once a tick: an unfit leader hands over, or falls silent if nobody can take over. */
     public void tick(RawNode core) {
+        successors.tick(core);
         if (!health.isDiskStalled()) {
             handoversWhileStalled = 0;
         }
         boolean leads = core.role() == RaftRole.LEADER;
-        if (leads && isDue(node.nanoTime(), () -> otherVoters(core).anyMatch(LeadershipHandover::isActive))) {
+        if (leads && isDue(node.nanoTime(), () -> hasHeir(core))) {
             if (!health.alarms().equals(warnedOf)) {
                 warnedOf = health.alarms();
                 LOG.warn(
@@ -84,13 +102,46 @@ public final class LeadershipHandover {
             }
             toAnyVoter(core);
         }
-        if (leads && isLearner(core) && mayTryAgainAsLearner(node.nanoTime())) {
+        if (leads && isLearner(core) && mayTryAgain(node.nanoTime())) {
             toAnyVoter(core);
+        }
+        if (leads && successors.isThisLeaderBehind() && health.isFitToLead()) {
+            makeWay(core);
         }
         // A successor may need entries that can only be read from the disk that hangs. Others hold them, too, and elect
         // one of their own.
         boolean inVain = leads && handoversWhileStalled > MOST_HANDOVERS;
         silent = inVain && (silent || areOthersEnough(core));
+    }
+
+    /** A state machine that is at fault is no reason to hand over to a member that has yet to catch up. A disk is. */
+    private boolean hasHeir(RawNode core) {
+        return otherVoters(core)
+                .filter(LeadershipHandover::isActive)
+                .map(voter -> successors.obstacle(core, voter.getKey(), voter.getValue()))
+                .anyMatch(obstacle ->
+                        !health.mayCampaign() || (obstacle != Obstacle.RESTORES && obstacle != Obstacle.BEHIND));
+    }
+
+    /** This leader serves nobody until its state has caught up, and a voter could serve at once. */
+    private void makeWay(RawNode core) {
+        otherVoters(core)
+                .filter(voter -> successors.hasReachedThisTerm(core, voter.getKey()))
+                .filter(voter -> successors.obstacle(core, voter.getKey(), voter.getValue()) == null)
+                .max(successors.byMerit(core))
+                .filter(voter -> mayTryAgain(node.nanoTime()))
+                .ifPresent(voter -> {
+                    LOG.info(
+                            "{} hands leadership to {}, because its own state has yet to catch up",
+                            node.settings().logPrefix(),
+                            voter.getKey());
+                    core.transferLeadership(voter.getKey());
+                });
+    }
+
+    /** Whether this leader hands over for another reason than a priority, or soon will. */
+    boolean isBusy(RawNode core) {
+        return core.isTransferring() || nominee(core) != null || health.fitness() != Fitness.FIT;
     }
 
     private boolean isLearner(RawNode core) {
@@ -99,13 +150,13 @@ public final class LeadershipHandover {
     }
 
     /** A transfer stops writes for up to an election timeout. At least another one passes before the next transfer. */
-    private boolean mayTryAgainAsLearner(long nowNanos) {
-        Long last = triedAsLearnerNanos;
+    private boolean mayTryAgain(long nowNanos) {
+        Long last = triedNanos;
         if (last != null
                 && nowNanos - last < 2 * node.config().electionTimeout().toNanos()) {
             return false;
         }
-        triedAsLearnerNanos = nowNanos;
+        triedNanos = nowNanos;
         return true;
     }
 
@@ -145,17 +196,20 @@ public final class LeadershipHandover {
     }
 
     /**
-     * Hands leadership to a voter that can be reached, if this node leads and there is one. Voters have their turns: one that was
-     * handed leadership before would not, or could not, keep it. Of those that never had it the one with the longest log is next.
+     * Hands leadership to the best voter, if this node leads and there is one. A voter with an {@link Obstacle} is taken only if all
+     * have one. Otherwise voters have their turns: one that was handed leadership before would not, or could not, keep it.
      */
     public void toAnyVoter(RawNode core) {
         if (core.role() != RaftRole.LEADER) {
             return;
         }
         otherVoters(core)
-                .max(Comparator.<Map.Entry<String, Status.PeerProgress>, Boolean>comparing(LeadershipHandover::isActive)
+                .max(Comparator.<Map.Entry<String, Status.PeerProgress>, @Nullable Obstacle>comparing(
+                                voter -> successors.obstacle(core, voter.getKey(), voter.getValue()),
+                                Comparator.nullsLast(Comparator.reverseOrder()))
+                        .thenComparing(voter -> isActive(voter) || successors.hasAnswered(core, voter.getKey()))
                         .thenComparing(voter -> -heirs.indexOf(voter.getKey()))
-                        .thenComparingLong(voter -> voter.getValue().match()))
+                        .thenComparing(successors.byMerit(core)))
                 .map(Map.Entry::getKey)
                 .ifPresent(next -> {
                     heirs.retainAll(otherVoters(core).map(Map.Entry::getKey).toList());
@@ -208,7 +262,12 @@ public final class LeadershipHandover {
         if (heir.learner() && !node.settings().isSelfManaged()) {
             return new RaftException.Rejected("'" + id + "' is a learner and cannot lead: promote it first");
         }
-        return null;
+        // A transfer stops writes, for an election timeout if it fails, and for longer if it succeeds too early.
+        Obstacle obstacle = id.equals(node.settings().id()) ? null : successors.obstacle(core, id, heir);
+        boolean isShared = obstacle == Obstacle.HALTED && health.fitness() == Fitness.HALTED;
+        return obstacle == null || isShared
+                ? null
+                : new RaftException.Rejected("'" + id + "' cannot take the leadership now: " + obstacle.words());
     }
 
     private boolean areOthersEnough(RawNode core) {

@@ -4,11 +4,13 @@ import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.proto.Fitness;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Has a follower forget a leader that is lost, in two cases that the core cannot see.
@@ -16,7 +18,7 @@ import java.util.TreeSet;
  * <p><b>The leader's process is gone</b>, as the transport says. The follower need not wait for an election timeout. It forgets
  * the leader, so that it gives others its pre-vote, and soon campaigns itself, by an ordinary pre-campaign. That changes
  * no term unless a majority misses the leader, too (thesis §9.6). So a mistake, of a firewall for instance, costs some messages
- * and nothing else. Members take turns by their rank, and each waits until all have had theirs before it tries again.
+ * and nothing else. Members take turns ({@link CampaignOrder}), and each waits until all have had theirs before it tries again.
  *
  * <p><b>Nothing has come from the leader for two election timeouts.</b> Most followers have asked for votes by then. One that has
  * yet to apply a change of the members may not, and would refuse others its vote.
@@ -87,9 +89,12 @@ public final class LostLeader {
             return;
         }
         core.forgetLeader();
-        TreeSet<String> candidates = new TreeSet<>(voters);
-        candidates.remove(peerId);
-        int rank = candidates.headSet(node.settings().id()).size();
+        List<String> candidates = CampaignOrder.of(
+                node.groupId(),
+                Map.of(node.settings().id(), node.settings().leaderPriority()),
+                voters.stream().filter(id -> !id.equals(peerId)).toList(),
+                node.services().transport().status(node.groupId()));
+        int rank = candidates.indexOf(node.settings().id());
         Duration round = WAIT_A_RANK.multipliedBy(candidates.size());
         long mine = ++episode;
         node.loop()
@@ -111,6 +116,6 @@ public final class LostLeader {
 
     /** A node that could not lead well leaves it to the others for an election timeout. */
     private boolean mayCampaignEarly() {
-        return health.mayVote() && health.isFitToLead();
+        return health.isFitToLead() && health.fitness() != Fitness.RESTORES;
     }
 }

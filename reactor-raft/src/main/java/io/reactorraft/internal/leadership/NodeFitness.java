@@ -5,15 +5,19 @@ import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.ApplierHalt;
+import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.snapshot.SnapshotTaker;
 import io.reactorraft.internal.threads.TaskWatchdog;
+import io.reactorraft.proto.Fitness;
+import io.reactorraft.proto.Message;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.Metric;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,9 +31,10 @@ import org.slf4j.LoggerFactory;
  *   <li>A disk that does not answer can make no vote durable: the node neither votes nor campaigns.
  *   <li>On a full disk the node could append nothing: it votes, and does not stand.
  *   <li>A state machine that hangs or has halted gets nothing done: a leader hands over ({@link LeadershipHandover}).
+ *   <li>A node that restores a snapshot, or is about to stop, tells its leader so, and is not chosen to lead ({@link Successors}).
  * </ul>
  *
- * <p><b>Threads.</b> Loop only, but for {@link #whyFull}, {@link #mayCampaign} and {@link #mayVote}.
+ * <p><b>Threads.</b> Loop only, but for the methods that say otherwise.
  */
 public final class NodeFitness {
     private static final Logger LOG = LoggerFactory.getLogger(NodeFitness.class);
@@ -38,19 +43,23 @@ public final class NodeFitness {
     public static final Duration SUBSCRIBER_LIMIT = Duration.ofSeconds(5);
 
     private final NodeContext node;
+    private final LongSupplier appliedIndex;
     private final long electionTimeoutNanos;
     private final TaskWatchdog subscribers;
     private List<Alarm> alarms = List.of();
     private @Nullable Alarm undone;
     private boolean suspected;
-    private boolean slow;
-    private boolean halted;
+    private volatile boolean slow;
+    private volatile boolean halted;
+    private volatile boolean restores;
+    private volatile boolean isAboutToStop;
     private volatile boolean stalled;
     private volatile boolean full;
     private volatile String whyFull = "";
 
-    public NodeFitness(NodeContext node) {
+    public NodeFitness(NodeContext node, LongSupplier appliedIndex) {
         this.node = node;
+        this.appliedIndex = appliedIndex;
         this.electionTimeoutNanos = node.config().electionTimeout().toNanos();
         this.subscribers = new TaskWatchdog(
                 node.signals(),
@@ -68,6 +77,7 @@ public final class NodeFitness {
                 applier.tick(now, core.durableCommitIndex()),
                 subscribers.isBlocked(now),
                 applier.halt());
+        lookAtState(core.commitIndex());
         List<Alarm> ofSnapshots = snapshots.alarms();
         if (!ofSnapshots.isEmpty()) {
             alarms = Stream.concat(alarms.stream(), ofSnapshots.stream()).toList();
@@ -109,6 +119,51 @@ public final class NodeFitness {
         record(Metric.APPLIER_HALTED, halted);
         record(Metric.APPLY_SLOW, slow);
         alarms = alarms(halt, signalsBlocked);
+    }
+
+    /** A state that ends before the log begins is being replaced by a snapshot. */
+    void lookAtState(long commitIndex) {
+        long applied = appliedIndex();
+        restores = applied < commitIndex
+                && applied + 1 < node.services().log().view(node.groupId()).firstIndex();
+    }
+
+    /** Adds to an answer to a heartbeat what the leader cannot know. A fit node that has applied all it can adds nothing. */
+    public Message tell(Message answer) {
+        lookAtState(answer.getKnownCommit());
+        long applied = appliedIndex();
+        Fitness now = fitness();
+        return now == Fitness.FIT && applied > 0 && applied >= answer.getKnownCommit()
+                ? answer
+                : answer.toBuilder().setAppliedIndex(applied).setFitness(now).build();
+    }
+
+    /** How far the state is. The core counts a snapshot as applied once the log has it. Any thread. */
+    long appliedIndex() {
+        return appliedIndex.getAsLong();
+    }
+
+    /** Whether this node could lead, as its peers are told. Any thread. */
+    public Fitness fitness() {
+        if (stalled || full) {
+            return stalled ? Fitness.DISK_IS_STALLED : Fitness.DISK_IS_FULL;
+        }
+        if (restores) {
+            return Fitness.RESTORES;
+        }
+        if (halted || slow) {
+            return halted ? Fitness.HALTED : Fitness.HANGS;
+        }
+        return isAboutToStop() ? Fitness.ABOUT_TO_STOP : Fitness.FIT;
+    }
+
+    /** The application has said that this node stops soon. Any thread. */
+    public void preparesToStop() {
+        isAboutToStop = true;
+    }
+
+    boolean isAboutToStop() {
+        return isAboutToStop || node.lifecycle().state().compareTo(Lifecycle.State.STOPPING) >= 0;
     }
 
     private void record(Metric metric, boolean isRaised) {

@@ -51,6 +51,10 @@ public final class TransferRequests {
 
     /** Begins it if this node leads. An error says why not. */
     public Mono<Void> begin(String toId) {
+        return handover.successors().awaitNews(toId).then(Mono.defer(() -> beginNow(toId)));
+    }
+
+    private Mono<Void> beginNow(String toId) {
         Mono<Void> begun = onLoop(core -> handover.to(core, toId));
         boolean drains =
                 node.settings().isSelfManaged() && !toId.equals(node.settings().id());

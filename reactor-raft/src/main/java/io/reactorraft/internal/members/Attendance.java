@@ -6,6 +6,7 @@ import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.core.Status.ProgressState;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.internal.members.VoterSelection.Candidate;
 import io.reactorraft.internal.members.VoterSelection.Health;
 import io.reactorraft.internal.peers.GoneMembers;
@@ -41,12 +42,14 @@ final class Attendance {
     private final String selfId;
     private final MemberDirectory directory;
     private final PeerWatch peers;
+    private final Successors successors;
     private final long timeoutNanos;
     private final Map<String, Long> awaitedSinceNanos = new HashMap<>();
     private long nowNanos;
     private long listensSinceNanos;
 
-    Attendance(NodeSettings settings, MemberDirectory directory, PeerWatch peers) {
+    Attendance(NodeSettings settings, MemberDirectory directory, PeerWatch peers, Successors successors) {
+        this.successors = successors;
         this.selfId = settings.id();
         this.directory = directory;
         this.peers = peers;
@@ -60,16 +63,30 @@ final class Attendance {
             listensSinceNanos = now;
         }
         nowNanos = now;
+        awaitedSinceNanos.keySet().retainAll(directory.roster().members().keySet());
+        List<Candidate> all = look(core, true);
+        return lacksHeir(all) ? look(core, false) : all;
+    }
+
+    /** A member that has the log, and has yet to restore it, is better than none: the state would end with this leader. */
+    private boolean lacksHeir(List<Candidate> members) {
+        io.reactorraft.proto.Member self = directory.roster().members().get(selfId);
+        return self != null
+                && self.getStage() != Stage.STAYS
+                && members.stream().noneMatch(each -> each.stage() == Stage.STAYS && each.health() == Health.CAUGHT_UP);
+    }
+
+    private List<Candidate> look(RawNode core, boolean needsState) {
         Map<String, io.reactorraft.proto.Member> logged = directory.roster().members();
-        awaitedSinceNanos.keySet().retainAll(logged.keySet());
         Map<String, PeerProgress> progress = core.progress();
         List<Candidate> all = new ArrayList<>();
         for (Member member : directory.all()) {
             String id = member.id();
-            awaitedSinceNanos.putIfAbsent(id, now);
+            awaitedSinceNanos.putIfAbsent(id, nowNanos);
             PeerProgress known = progress.get(id);
             boolean keepsUp = known != null
                     && !peers.hasHalted(id)
+                    && !(needsState && successors.isBehind(core, id))
                     && known.state() == ProgressState.REPLICATE
                     && known.match() + MembershipChanges.CAUGHT_UP_ENTRIES >= core.lastIndex();
             all.add(new Candidate(

@@ -19,6 +19,7 @@ import io.reactorraft.proto.MemberRequest;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -98,8 +99,14 @@ public final class GroupMembers {
         return handover.drains().add(drain);
     }
 
+    /** See {@code RaftNode.aroundPriorityHandover}. Any thread. */
+    public Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
+        return handover.drains().addGuard(guard);
+    }
+
     /** See {@code RaftNode.prepareToStop}. Never fails. Any thread. */
     public Mono<Void> giveUpVote() {
+        handover.health().preparesToStop();
         return settings.isSelfManaged() ? plannedStop.giveUpVote() : Mono.empty();
     }
 

@@ -198,7 +198,8 @@ final class MembershipChanges implements MemberChanges {
                 voting.remove(id);
             }
             boolean isClose = known.match() + CAUGHT_UP_ENTRIES >= core.lastIndex();
-            if (isClose && known.state() == ProgressState.REPLICATE && heardNanos.containsKey(id)) {
+            boolean hasState = !handover.successors().isBehind(core, id);
+            if (isClose && hasState && known.state() == ProgressState.REPLICATE && heardNanos.containsKey(id)) {
                 caughtUp.add(id);
             }
         });

@@ -22,6 +22,7 @@ import io.reactorraft.proto.MemberRequest;
 import io.reactorraft.proto.MembershipChange;
 import io.reactorraft.replicated.Roster;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +74,7 @@ final class VoterReconciler implements MemberChanges {
         this.directory = directory;
         this.peers = peers;
         this.plannedStop = plannedStop;
-        this.attendance = new Attendance(settings, directory, peers);
+        this.attendance = new Attendance(settings, directory, peers, handover.successors());
         this.requests = new SeatRequests(settings);
         this.succession = new Succession(settings);
     }
@@ -185,6 +186,7 @@ final class VoterReconciler implements MemberChanges {
                 .filter(member -> member.stage().compareTo(own) < 0)
                 .map(Candidate::id)
                 .filter(id -> voters.contains(id) && current.contains(id))
+                .sorted(Comparator.comparingInt(handover.successors()::priority).reversed())
                 .toList();
     }
 

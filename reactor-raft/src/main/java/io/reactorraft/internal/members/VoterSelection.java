@@ -29,7 +29,7 @@ final class VoterSelection {
     enum Health {
         /** It answers, and could vote without holding the group up. */
         CAUGHT_UP,
-        /** It answers, and lacks much of the log or has halted. */
+        /** It answers, and lacks much of the log or of the state, or has halted. */
         BEHIND,
         /** It has not answered for a moment. */
         QUIET,

@@ -9,6 +9,7 @@ import io.reactorraft.internal.leadership.LeaderWork;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.PreferredLeader;
 import io.reactorraft.internal.leadership.TransferRequests;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
@@ -41,6 +42,7 @@ record NodeComponents<C, R>(
         NodeFitness health,
         LeadershipHandover handover,
         TransferRequests transfer,
+        PreferredLeader preferred,
         NodeStatus status,
         PeerWatch peers,
         GroupMembers members,
@@ -58,16 +60,17 @@ record NodeComponents<C, R>(
         SnapshotTaker snapshots = new SnapshotTaker(node, applier);
         PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock, snapshots::logBound);
         PendingReads reads = new PendingReads(node, directory, applier);
-        NodeFitness health = new NodeFitness(node);
+        NodeFitness health = new NodeFitness(node, () -> applier.view().index());
+        LeaderWork leaderWork = new LeaderWork(leadership, directory);
         LeadershipHandover handover = new LeadershipHandover(node, directory, health);
-        NodeStatus status = new NodeStatus(node, directory, leadership, applier, health, clock);
+        NodeStatus status = new NodeStatus(node, directory, leadership, applier, handover, clock);
         PeerWatch peers = new PeerWatch(node, directory, configurations, status, handover);
         return new NodeComponents<>(
                 node,
                 directory,
                 configurations,
                 leadership,
-                new LeaderWork(leadership, directory),
+                leaderWork,
                 applier,
                 clock,
                 proposals,
@@ -78,6 +81,7 @@ record NodeComponents<C, R>(
                 health,
                 handover,
                 new TransferRequests(node, directory, leadership, handover),
+                new PreferredLeader(node, directory, leadership, handover, leaderWork),
                 status,
                 peers,
                 new GroupMembers(node, directory, leadership, peers, proposals, handover),

@@ -2,6 +2,7 @@ package io.reactorraft.internal.node;
 
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.leadership.LostLeader;
+import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.internal.peers.PeerWatch;
 import io.reactorraft.internal.snapshot.SnapshotTransfers;
 import io.reactorraft.proto.Member;
@@ -26,12 +27,14 @@ final class PeerGate implements Transport.Receiver {
     private final LostLeader lostLeader;
     private final HostedMemory memory;
     private final PeerWatch peers;
+    private final Successors successors;
     private final SnapshotTransfers transfers;
     private final PeerRequests<?> requests;
 
     PeerGate(NodeComponents<?, ?> parts, MessageFilter filter, LostLeader lostLeader, HostedMemory memory, PeerRequests<?> requests) {
         this.node = parts.node();
         this.peers = parts.peers();
+        this.successors = parts.handover().successors();
         this.transfers = parts.snapshots().transfers();
         this.filter = filter;
         this.lostLeader = lostLeader;
@@ -44,6 +47,9 @@ final class PeerGate implements Transport.Receiver {
         boolean isAnswer = message.getType() == MessageType.MSG_HEARTBEAT_RESPONSE;
         if (isAnswer || message.getType() == MessageType.MSG_HEARTBEAT) {
             peers.heard(message.getFrom(), isAnswer);
+        }
+        if (isAnswer) {
+            successors.heard(message);
         }
         Message taken = message.getType() == MessageType.MSG_SNAPSHOT ? transfers.localized(message) : message;
         if (taken == null || !filter.mayReceive(taken)) {
@@ -71,6 +77,7 @@ final class PeerGate implements Transport.Receiver {
     @Override
     public void gone(String peerId) {
         peers.gone(peerId);
+        successors.gone(peerId);
         lostLeader.gone(peerId);
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes in what the other members say of themselves: their clocks ({@code GroupClock}), the entries that their logs can hold
- * ({@code EntryLimit}) and their disks ({@code PeerWatch}). That happens once in an election timeout, when leadership changes, and
+ * ({@code EntryLimit}), their priorities ({@code Successors}) and their disks ({@code PeerWatch}). That happens once in an election timeout, when leadership changes, and
  * before a new leader appends its first command. At every tick it was a quarter of what an idle cluster cost. Loop only.
  */
 final class PeerSurvey implements RunLoop.Turn {
@@ -75,6 +75,7 @@ final class PeerSurvey implements RunLoop.Turn {
         parts.proposals().entryLimit().update(roster.members().keySet(), told);
         parts.proposals().survey();
         parts.peers().listen(core, told);
+        parts.handover().successors().listen(told);
         status.raiseOfFollowers(core.role() == RaftRole.LEADER ? laggingFollowers(core) : List.of());
     }
 

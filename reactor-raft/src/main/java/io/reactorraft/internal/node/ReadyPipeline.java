@@ -6,6 +6,7 @@ import io.reactorraft.core.Ready;
 import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.read.PendingReads;
 import io.reactorraft.internal.snapshot.SnapshotTaker;
@@ -38,12 +39,14 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final Applier<?, ?> applier;
     private final SnapshotTaker snapshots;
     private final PendingReads reads;
+    private final NodeFitness health;
 
     ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log) {
         this.node = parts.node();
         this.applier = parts.applier();
         this.snapshots = parts.snapshots();
         this.reads = parts.reads();
+        this.health = parts.health();
         this.messages = messages;
         this.log = log;
     }
@@ -85,7 +88,8 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         if (message.getType() == MessageType.MSG_SNAPSHOT) {
             snapshots.transfers().send(message); // its bytes first, and then this message
         } else if (messages.mayLeave(message)) {
-            node.services().transport().send(node.groupId(), message);
+            boolean isAnswer = message.getType() == MessageType.MSG_HEARTBEAT_RESPONSE;
+            node.services().transport().send(node.groupId(), isAnswer ? health.tell(message) : message);
         }
     }
 

@@ -11,6 +11,7 @@ import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
+import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.proposal.GroupClock;
@@ -67,15 +68,15 @@ public final class NodeStatus implements RunLoop.Turn {
             MemberDirectory members,
             LeadershipBroadcaster leadership,
             Applier<?, ?> applier,
-            NodeFitness health,
+            LeadershipHandover handover,
             GroupClock clock) {
         this.node = node;
         this.members = members;
         this.leadership = leadership;
         this.applier = applier;
-        this.health = health;
+        this.health = handover.health();
         this.clock = clock;
-        this.view = new PeerView(node, members);
+        this.view = new PeerView(node, members, health, handover.successors());
         this.rules = new KnownRules(node, members, applier::view);
         this.gauges = new Gauges(node, applier);
         this.tickNanos = node.config().heartbeatInterval().toNanos();
@@ -242,6 +243,8 @@ public final class NodeStatus implements RunLoop.Turn {
                 .setFounding(members.roster().founding())
                 .addAllMembers(members.roster().members().keySet())
                 .setLogFull(health.whyFull())
+                .setLeaderPriority(node.settings().leaderPriority())
+                .setFitness(health.fitness())
                 .setRunId(node.bootId())
                 .setBegunAt(then.lastIndex)
                 .setHeldIndex(latest().appliedIndex())

@@ -7,6 +7,9 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.Obstacle;
+import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
 import java.util.List;
@@ -29,9 +32,13 @@ final class PeerView {
 
     private final NodeContext node;
     private final MemberDirectory members;
+    private final NodeFitness health;
+    private final Successors successors;
     private final Map<String, Long> heardNanos = new ConcurrentHashMap<>();
 
-    PeerView(NodeContext node, MemberDirectory members) {
+    PeerView(NodeContext node, MemberDirectory members, NodeFitness health, Successors successors) {
+        this.health = health;
+        this.successors = successors;
         this.node = node;
         this.members = members;
     }
@@ -54,7 +61,8 @@ final class PeerView {
                 .map(member -> {
                     String id = member.id();
                     if (id.equals(node.settings().id())) {
-                        return new Peer(member, true, progress(progress.get(id)), null, null, own);
+                        Peer.Succession asItIs = succession(node.settings().leaderPriority(), Obstacle.of(health.fitness()));
+                        return new Peer(member, true, progress(progress.get(id)), null, null, own, asItIs);
                     }
                     Status.PeerProgress followed = progress.get(id);
                     PeerStatus status = known.get(id);
@@ -64,9 +72,25 @@ final class PeerView {
                             progress(followed),
                             leads ? silence(id, nowNanos) : null,
                             contact(status),
-                            standing(status));
+                            standing(status),
+                            succession(core, id, followed, status));
                 })
                 .toList();
+    }
+
+    /** A leader hears more of a member than the member's answer to the latest probe, and hears it sooner. */
+    private Peer.@Nullable Succession succession(
+            RawNode core, String id, Status.@Nullable PeerProgress followed, @Nullable PeerStatus status) {
+        io.reactorraft.proto.Standing told = status == null ? null : status.standing();
+        if (followed != null) {
+            int priority = told == null ? successors.priority(id) : told.getLeaderPriority();
+            return succession(priority, successors.obstacle(core, id, followed, status));
+        }
+        return told == null ? null : succession(told.getLeaderPriority(), Obstacle.of(told.getFitness()));
+    }
+
+    private static Peer.Succession succession(int priority, @Nullable Obstacle obstacle) {
+        return new Peer.Succession(priority, obstacle == null ? null : obstacle.words());
     }
 
     /** The core forgets who was active at each of its checks, so this looks at the latest answer. */

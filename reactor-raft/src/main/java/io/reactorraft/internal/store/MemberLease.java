@@ -35,6 +35,7 @@ public final class MemberLease implements GroupLease {
     private final StoreContext context;
     private final String id;
     private final Map<String, Runnable> heldReads = new ConcurrentHashMap<>(); // of members, which bounds it
+    private final Map<String, Long> reachedStoreNanos = new ConcurrentHashMap<>(); // of members, likewise
     private volatile @Nullable LocalNode<?, ?> node;
     private volatile @Nullable Renewals renewals;
     private volatile long electedTerm;
@@ -78,6 +79,7 @@ public final class MemberLease implements GroupLease {
         if (before != null) {
             before.end();
             heldReads.clear();
+            reachedStoreNanos.clear();
         }
         if (next != null) {
             next.renew();
@@ -154,9 +156,26 @@ public final class MemberLease implements GroupLease {
                     if (question.getReachesStore()) {
                         handOverIfCutOff(own, peerId);
                     }
+                    noteReach(peerId, question);
                     return own.tryToStore(question.getStoreIndex()).then(Mono.fromSupplier(own::report));
                 })
                 .subscribeOn(context.control());
+    }
+
+    /** A question that waits for a write says nothing of the store. */
+    private void noteReach(String peerId, LeaseQuestion question) {
+        if (question.getReachesStore()) {
+            reachedStoreNanos.keySet().removeIf(known -> !isMember(known));
+            reachedStoreNanos.put(peerId, context.nanoTime());
+        } else if (question.getStoreIndex() == 0) {
+            reachedStoreNanos.remove(peerId);
+        }
+    }
+
+    @Override
+    public boolean isStoreReachedBy(String peerId) {
+        Long reached = reachedStoreNanos.get(peerId);
+        return reached != null && context.since(reached).compareTo(LeaseTimes.RENEWAL.multipliedBy(2)) < 0;
     }
 
     private void handOverIfCutOff(Renewals own, String heir) {

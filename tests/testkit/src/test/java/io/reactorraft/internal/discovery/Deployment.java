@@ -67,6 +67,7 @@ final class Deployment {
     final Map<String, List<String>> savedFiles = new TreeMap<>();
     final Map<Metric, Long> counts = new EnumMap<>(Metric.class);
     int maxVoters = 3;
+    int leaderPriority;
 
     @Nullable
     GroupStore store;
@@ -120,7 +121,7 @@ final class Deployment {
                     SETTLE,
                     maxVoters,
                     false,
-                    0);
+                    leaderPriority);
         }
 
         private InstanceServices services() {

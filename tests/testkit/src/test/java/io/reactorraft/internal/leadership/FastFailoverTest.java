@@ -1,8 +1,8 @@
 package io.reactorraft.internal.leadership;
 
-import static io.reactorraft.ClusterSteps.others;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.ClusterSteps;
 import io.reactorraft.Consistency;
 import io.reactorraft.Leadership;
 import io.reactorraft.Role;
@@ -10,6 +10,7 @@ import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,11 @@ class FastFailoverTest {
         cluster.network.tellGone(others.get(3), gone);
         cluster.pass(Duration.ofMillis(300).minusMillis(40));
         assertThat(leading(cluster, others)).as("seed %d", seed).containsExactly(others.get(2));
+    }
+
+    /** In the order of their turns. */
+    private static List<String> others(VirtualCluster cluster, String gone) {
+        return CampaignOrder.of("default", Map.of(), ClusterSteps.others(cluster, gone), List.of());
     }
 
     @Test

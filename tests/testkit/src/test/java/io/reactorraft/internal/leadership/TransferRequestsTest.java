@@ -144,7 +144,7 @@ class TransferRequestsTest {
     }
 
     @Test
-    void whereTheOtherCannotBeReachedTheOldLeaderGoesOnAndTheCallerIsToldInTime() {
+    void whereTheOtherWasLostAMomentAgoTheOldLeaderGoesOnAndTheCallerIsToldInTime() {
         VirtualCluster cluster = new VirtualCluster(55, 3).started();
         String leader = cluster.leader();
         String away = cluster.follower();

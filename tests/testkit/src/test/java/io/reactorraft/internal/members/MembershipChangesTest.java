@@ -71,7 +71,7 @@ class MembershipChangesTest {
             TestContext.settings(MEMBERS.get(0), MEMBERS, CONFIG),
             this::propose,
             directory,
-            new LeadershipHandover(node, directory, new NodeFitness(node)),
+            new LeadershipHandover(node, directory, new NodeFitness(node, () -> 0)),
             InstantSource.system());
 
     private void propose(Payload entry, long limitNanos, BiConsumer<Long, @Nullable RaftException> then) {

@@ -1,0 +1,42 @@
+package io.reactorraft.internal.leadership;
+
+import io.reactorraft.proto.Fitness;
+import org.jspecify.annotations.Nullable;
+
+/** Why a member would be a bad successor. If all members have an obstacle, one with an earlier obstacle is the lesser evil. */
+public enum Obstacle {
+    STOPS("it is about to stop"),
+    BEHIND("its state is far behind the leader's"),
+    RESTORES("it restores a snapshot"),
+    HANGS("its state machine does not return"),
+    HALTED("its state machine has halted"),
+    UNKNOWN("it is unfit, for a reason that this release does not know"),
+    DISK_FULL("its disk is full"),
+    DISK_STALLED("its disk does not answer"),
+    AWAY("it does not answer");
+
+    private final String words;
+
+    Obstacle(String words) {
+        this.words = words;
+    }
+
+    /** What a member says of itself; null: it is fit. */
+    public static @Nullable Obstacle of(Fitness told) {
+        return switch (told) {
+            case FIT -> null;
+            case RESTORES -> RESTORES;
+            case HALTED -> HALTED;
+            case HANGS -> HANGS;
+            case DISK_IS_FULL -> DISK_FULL;
+            case DISK_IS_STALLED -> DISK_STALLED;
+            case ABOUT_TO_STOP -> STOPS;
+            case UNRECOGNIZED -> UNKNOWN;
+        };
+    }
+
+    /** For people. */
+    public String words() {
+        return words;
+    }
+}

@@ -1,0 +1,197 @@
+package io.reactorraft.internal.leadership;
+
+import io.reactorraft.core.RaftRole;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.Status.PeerProgress;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
+import io.reactorraft.proto.Member;
+import io.reactorraft.proto.MemberList;
+import io.reactorraft.replicated.Roster;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when this leader hands over to a member with a higher priority ({@code RaftNodeBuilder.leaderPriority}). {@link
+ * PriorityHandover} carries that out. Elections ignore priorities: a vote by priority could leave the group without a leader.
+ *
+ * <p>The successor must have been fit without a break for ten election timeouts of this leadership. So a member that keeps restarting
+ * never gets the leadership, and whoever was handed the leadership for another reason keeps it for that long.
+ *
+ * <p><b>Threads.</b> Loop only.
+ */
+public final class PreferredLeader {
+    private static final Logger LOG = LoggerFactory.getLogger(PreferredLeader.class);
+
+    static final int PATIENT_TIMEOUTS = 10;
+
+    /** Also with short election timeouts. It outlasts the five seconds by which the starter moves the leadership ahead of a job. */
+    static final Duration LEAST_PATIENCE = Duration.ofSeconds(8);
+
+    /** Each failure doubles the pause before the next handover to that member, so often at most. */
+    static final int MOST_DOUBLINGS = 6;
+
+    private final NodeContext node;
+    private final MemberDirectory members;
+    private final LeadershipBroadcaster leadership;
+    private final LeadershipHandover handover;
+    private final Successors successors;
+    private final LeaderWork work;
+    private final long patienceNanos;
+    private final Map<String, Pause> pauses = new HashMap<>(); // of members, which bounds it
+    private @Nullable PriorityHandover attempt;
+
+    private record Pause(int failures, long untilNanos) {}
+
+    public PreferredLeader(
+            NodeContext node,
+            MemberDirectory members,
+            LeadershipBroadcaster leadership,
+            LeadershipHandover handover,
+            LeaderWork work) {
+        this.node = node;
+        this.members = members;
+        this.leadership = leadership;
+        this.handover = handover;
+        this.successors = handover.successors();
+        this.work = work;
+        this.patienceNanos =
+                Math.max(PATIENT_TIMEOUTS * node.config().electionTimeout().toNanos(), LEAST_PATIENCE.toNanos());
+    }
+
+    /** Once a tick. Does nothing while no member has a higher priority than this node. */
+    public void tick(RawNode core) {
+        PriorityHandover running = attempt;
+        if (running != null) {
+            follow(core, running);
+            return;
+        }
+        String heir = best(core);
+        if (heir != null) {
+            PriorityHandover next = new PriorityHandover(node, leadership, work, heir, core.term());
+            attempt = next;
+            next.begin(handover.drains(), later -> transfer(later, next));
+        }
+    }
+
+    private void follow(RawNode core, PriorityHandover running) {
+        String heir = running.heir();
+        boolean isLost = core.term() != running.term();
+        if (running.isTransferring()) {
+            if ((isLost && !core.leaderId().isEmpty()) || (running.isOverdue() && !core.isTransferring())) {
+                end(core, running, !heir.equals(core.leaderId()));
+            }
+        } else if (running.isDeclined()) {
+            LOG.debug("{} keeps the leadership: the application has declined {}", prefix(), heir);
+            pause(heir, failures(heir), patienceNanos);
+            end(core, running, false);
+        } else if (isLost || !isStillDue(core, heir)) {
+            end(core, running, false);
+        } else if (running.beginsToWaitLong(patienceNanos)) {
+            LOG.info("{} hands leadership to {} for its priority once the running leader work has ended", prefix(), heir);
+        }
+    }
+
+    /** The wait for leader work may have been long, so everything is checked again. Answers whether the transfer has begun. */
+    private boolean transfer(RawNode core, PriorityHandover due) {
+        boolean begins = due.equals(attempt)
+                && core.term() == due.term()
+                && isStillDue(core, due.heir())
+                && handover.to(core, due.heir()) == null;
+        if (begins) {
+            LOG.info(
+                    "{} hands leadership to {}, whose priority {} is higher than its own, {}",
+                    prefix(),
+                    due.heir(),
+                    successors.priority(due.heir()),
+                    node.settings().leaderPriority());
+        }
+        return begins;
+    }
+
+    private void end(RawNode core, PriorityHandover running, boolean hasFailed) {
+        String heir = running.heir();
+        if (hasFailed) {
+            int failures = Math.min(failures(heir) + 1, MOST_DOUBLINGS);
+            pause(heir, failures, patienceNanos << failures);
+            LOG.warn(
+                    "{} has handed leadership to {} for its priority, which has not taken over. The next try is in {} s at the earliest",
+                    prefix(),
+                    heir,
+                    Duration.ofNanos(patienceNanos << failures).toSeconds());
+        } else if (running.isTransferring()) {
+            pauses.remove(heir);
+        }
+        attempt = null;
+        running.end(core.role() == RaftRole.LEADER && core.term() == leadership.latest().term());
+    }
+
+    private int failures(String id) {
+        Pause pause = pauses.get(id);
+        return pause == null ? 0 : pause.failures();
+    }
+
+    private void pause(String id, int failures, long nanos) {
+        pauses.keySet().retainAll(members.roster().members().keySet());
+        pauses.put(id, new Pause(failures, node.nanoTime() + nanos));
+    }
+
+    /** The member to hand over to now; null: none. */
+    private @Nullable String best(RawNode core) {
+        if (!mayHandOver(core)) {
+            return null;
+        }
+        return core.progress().entrySet().stream()
+                .filter(each -> isDue(core, each.getKey(), each.getValue()))
+                .map(Map.Entry::getKey)
+                .max(Comparator.comparingInt(successors::priority).thenComparing(Comparator.reverseOrder()))
+                .orElse(null);
+    }
+
+    /** A better member does not end the wait: the application may decline that member again and again. */
+    private boolean isStillDue(RawNode core, String id) {
+        PeerProgress progress = core.progress().get(id);
+        return progress != null && mayHandOver(core) && isDue(core, id, progress);
+    }
+
+    private boolean mayHandOver(RawNode core) {
+        return successors.isAnyPreferred() && leadership.latest().leading() && !handover.isBusy(core);
+    }
+
+    private boolean isDue(RawNode core, String id, PeerProgress progress) {
+        Pause pause = pauses.get(id);
+        return successors.priority(id) > node.settings().leaderPriority()
+                && successors.fitForNanos(core, id) >= patienceNanos
+                && (pause == null || node.nanoTime() - pause.untilNanos() >= 0)
+                && mayKeepLeadership(id)
+                && node.lease().isStoreReachedBy(id)
+                && successors.obstacle(core, id, progress) == null;
+    }
+
+    /** A member that is to lose its vote would hand over again. A self-managing group gives a learner a vote first. */
+    private boolean mayKeepLeadership(String id) {
+        Roster roster = members.roster();
+        Member member = roster.members().get(id);
+        if (member == null || roster.isJoint()) {
+            return false;
+        }
+        if (node.settings().isSelfManaged()) {
+            return member.getStage() == Member.Stage.STAYS;
+        }
+        MemberList target = roster.target();
+        return !member.getLearner()
+                && (!roster.isUnderWay()
+                        || Objects.requireNonNull(target).getMembersList().stream()
+                                .anyMatch(wanted -> wanted.getId().equals(id) && !wanted.getLearner()));
+    }
+
+    private String prefix() {
+        return node.settings().logPrefix();
+    }
+}
