@@ -1,0 +1,38 @@
+package io.reactorraft.simulation.priority;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.reactorraft.harness.Campaigns;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Leaders go where their priorities say, whatever the faults. {@code -Dpriority.seed=N} plays one seed, and tells its story. */
+@Tag("campaign")
+class PrioritiesTest {
+
+    @Test
+    void theBestFitVoterLeadsAndStaysAndNoRunIsCancelledForIt() {
+        Map<String, Integer> reached = new TreeMap<>();
+        Long only = Long.getLong("priority.seed");
+        if (only != null) {
+            assertThat(PriorityRun.run(only, reached, System.out::println).violation()).isNull();
+            return;
+        }
+        int seeds = Campaigns.areFull() ? 400 : Campaigns.share(40, 4);
+        for (long seed = 1; seed <= seeds; seed++) {
+            assertThat(PriorityRun.run(seed, reached, null).violation())
+                    .as("seed %d", seed)
+                    .isNull();
+        }
+        assertThat(reached)
+                .containsKeys(
+                        "handover for a priority",
+                        "unfit member",
+                        "run of plain",
+                        "run of named",
+                        "run of whileLeader",
+                        "run of leaderOnly");
+    }
+}
