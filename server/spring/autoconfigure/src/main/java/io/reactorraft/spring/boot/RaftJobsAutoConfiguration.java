@@ -43,7 +43,7 @@ import reactor.core.publisher.Mono;
 @Import(JobBeans.class)
 public class RaftJobsAutoConfiguration {
 
-    /** Only a group that manages itself calls these hooks. */
+    /** With fixed members, only a handover for a priority calls these hooks. */
     @Bean
     @Lazy(false)
     @ConditionalOnBean(NodeRunner.class)
@@ -53,6 +53,7 @@ public class RaftJobsAutoConfiguration {
         Duration limit = properties.stopTimeout();
         return () -> {
             node.beforeHandover(over -> guards.drainGroupCalls(over, limit));
+            node.aroundPriorityHandover(guards::whenNoGroupCallRuns);
             node.selfManaged().ifPresent(group -> group.onMembershipEnd(() -> guards.awaitLostCalls(limit)));
         };
     }

@@ -3,6 +3,8 @@ package io.reactorraft.spring.boot.internal.leader;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -172,19 +174,13 @@ public final class LeaderCalls {
      * {@code change} has ended. Runs may follow one another without a gap, so their claims are held back now and then.
      */
     Mono<Void> between(Mono<Void> change) {
-        Mono<Long> hold =
-                Mono.using(holds::incrementAndGet, count -> Mono.delay(LONGEST_HOLD), count -> holds.decrementAndGet());
-        Mono<Void> holdNowAndThen = hold.then(Mono.delay(BETWEEN_HOLDS))
-                .repeat()
-                .delaySubscription(BEFORE_FIRST_HOLD)
-                .then();
         return Mono.firstWithSignal(
                         idle(),
                         Flux.interval(LOOK)
                                 .filter(look -> hasOnlyStreams())
                                 .next()
                                 .then(),
-                        holdNowAndThen)
+                        holdNowAndThen(() -> true))
                 .then(Mono.using(
                         () -> {
                             refuse();
@@ -192,6 +188,43 @@ public final class LeaderCalls {
                         },
                         same -> idle().then(change),
                         LeaderCalls::resume));
+    }
+
+    /** As {@link #between}, and waits for streams, too. So it ends no call. */
+    Mono<Void> whenIdle(Mono<Void> change) {
+        Mono<Boolean> ifStillIdle =
+                Mono.using(this::refuseIfIdle, refuses -> refuses ? change.thenReturn(true) : Mono.empty(), refuses -> {
+                    if (refuses) {
+                        resume();
+                    }
+                });
+        return Mono.firstWithSignal(idle(), holdNowAndThen(this::hasNoStreams))
+                .then(ifStillIdle)
+                .repeatWhenEmpty(Function.identity())
+                .then();
+    }
+
+    private synchronized boolean refuseIfIdle() {
+        boolean isIdle = running == 0;
+        if (isIdle) {
+            refuse();
+        }
+        return isIdle;
+    }
+
+    /** Never completes. A hold that cannot lead to a moment without calls would only delay the runs. */
+    private Mono<Void> holdNowAndThen(BooleanSupplier mayHelp) {
+        Mono<Long> hold =
+                Mono.using(holds::incrementAndGet, count -> Mono.delay(LONGEST_HOLD), count -> holds.decrementAndGet());
+        return Mono.defer(() -> mayHelp.getAsBoolean() ? hold : Mono.empty())
+                .then(Mono.delay(BETWEEN_HOLDS))
+                .repeat()
+                .delaySubscription(BEFORE_FIRST_HOLD)
+                .then();
+    }
+
+    private synchronized boolean hasNoStreams() {
+        return streams == 0;
     }
 
     private synchronized boolean hasOnlyStreams() {

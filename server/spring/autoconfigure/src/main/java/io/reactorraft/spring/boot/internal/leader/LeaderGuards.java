@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ public final class LeaderGuards {
     private final Set<Mono<Void>> jobs = ConcurrentHashMap.newKeySet();
     private volatile CallListener listener = (method, runs) -> {};
     private volatile Mono<Void> farewell = Mono.empty();
+    private volatile Predicate<String> hasTheJobs = instance -> true;
     private State state = State.WAITING;
 
     private enum State {
@@ -245,10 +247,27 @@ public final class LeaderGuards {
         return between(group.calls, handover);
     }
 
-    /** The runners of the other instances have skipped their calls. So those of this instance must still find the leadership. */
     private Mono<Void> between(LeaderCalls calls, Mono<Void> handover) {
-        return Mono.defer(() -> calls.isCalledDirectly() ? ready() : Mono.empty())
-                .then(calls.between(handover));
+        return afterRunners(calls).then(calls.between(handover));
+    }
+
+    /** The runners of the other instances have skipped their calls. So those of this instance must still find the leadership. */
+    private Mono<Void> afterRunners(LeaderCalls calls) {
+        return Mono.defer(() -> calls.isCalledDirectly() ? ready() : Mono.empty());
+    }
+
+    /**
+     * Subscribes to a handover for a priority once no call runs under the group's leadership, however long that takes. Declines a
+     * successor that lacks one of this instance's jobs: the job would not run, or would fetch the leadership back.
+     */
+    public Mono<Void> whenNoGroupCallRuns(String heir, Mono<Void> handover) {
+        Mono<Void> stillDue = Mono.defer(() -> hasTheJobs.test(heir) ? handover : Mono.empty());
+        return hasTheJobs.test(heir) ? afterRunners(group.calls).then(group.calls.whenIdle(stillDue)) : Mono.empty();
+    }
+
+    /** Says whether an instance can run all of this instance's jobs that need the group's leadership. */
+    public void judgeSuccessorsBy(Predicate<String> canRunTheJobs) {
+        hasTheJobs = canRunTheJobs;
     }
 
     /** A shutdown begins with this, and hands the group's leadership over afterwards. It limits its own time, and never fails. */

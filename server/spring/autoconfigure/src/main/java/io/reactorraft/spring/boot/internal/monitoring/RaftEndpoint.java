@@ -101,6 +101,13 @@ public final class RaftEndpoint {
         if (progress != null) {
             document.put("matchIndex", progress.match());
         }
+        Peer.Succession succession = peer.succession();
+        if (succession != null) {
+            document.put("leaderPriority", succession.priority());
+            if (succession.obstacle() != null) {
+                document.put("cannotLead", succession.obstacle());
+            }
+        }
         return document;
     }
 

@@ -2,8 +2,10 @@ package io.reactorraft.spring.boot.internal.node;
 
 import io.reactorraft.Leadership;
 import io.reactorraft.Peer;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.function.BooleanSupplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -27,14 +29,31 @@ public final class Handover {
                 .then();
     }
 
-    /** To the voter that has the most of the log. Completes empty if there is none that could lead. */
+    /**
+     * To the best voter that the leader does not refuse: by priority, and then by its log. Completes empty if there is none that could
+     * lead. The status may be a second old, so an obstacle there only puts a voter last.
+     */
     public static Mono<Leadership> toBestVoter(RaftNode<?, ?> node) {
         return Mono.defer(() -> node.status().peers().stream()
                 .filter(peer -> isThere(peer) && !peer.member().learner())
                 .filter(peer -> !peer.member().id().equals(node.id()))
-                .max((one, other) -> Long.compare(match(one), match(other)))
-                .map(heir -> node.transferLeadership(heir.member().id()))
+                .sorted(Comparator.comparing(Handover::isUnhindered)
+                        .thenComparingInt(Handover::priority)
+                        .thenComparingLong(Handover::match)
+                        .reversed())
+                .map(heir -> Mono.defer(() -> node.transferLeadership(heir.member().id())))
+                .reduce((first, next) -> first.onErrorResume(RaftException.Rejected.class, refused -> next))
                 .orElse(Mono.empty()));
+    }
+
+    private static boolean isUnhindered(Peer peer) {
+        Peer.Succession succession = peer.succession();
+        return succession == null || succession.obstacle() == null;
+    }
+
+    private static int priority(Peer peer) {
+        Peer.Succession succession = peer.succession();
+        return succession == null ? 0 : succession.priority();
     }
 
     /** A leader that was elected a moment ago has yet to hear from the others. */

@@ -15,6 +15,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,11 @@ public class InjectedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
         return node.beforeHandover(drain);
+    }
+
+    @Override
+    public Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
+        return node.aroundPriorityHandover(guard);
     }
 
     @Override

@@ -79,6 +79,7 @@ public final class NodeAssembly {
     /** The customizers have the last word, so they see everything that the properties say. */
     public RaftNode<?, ?> build(RaftNodeBuilder<?, ?> builder, List<RaftNodeBuilderCustomizer> customizers) {
         builder.groupId(properties.groupId());
+        builder.leaderPriority(PriorityProperties.of(environment).leaderPriority());
         properties.tags().forEach(builder::tag);
         customizers.forEach(customizer -> customizer.customize(builder));
         try {

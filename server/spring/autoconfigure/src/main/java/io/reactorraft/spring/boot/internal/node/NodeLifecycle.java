@@ -84,8 +84,9 @@ public final class NodeLifecycle implements SmartLifecycle {
         return given.doFirst(callsEnded::tryEmitEmpty).timeout(shutdown.grace(), Mono.empty());
     }
 
-    /** With fixed members the vote stays, and only leadership moves. */
+    /** With fixed members the vote stays, and only leadership moves. It must not come back for this instance's priority. */
     private Mono<Void> handOver() {
+        node.prepareToStop().subscribe();
         shutdown.beforeNodeStops(leaving::awaitLastCalls);
         Mono<Void> handover = Mono.defer(
                         () -> node.status().leadership().leading() ? Handover.toBestVoter(node) : Mono.empty())

@@ -59,6 +59,7 @@ public final class JobPlacement {
     private boolean wasRefused;
     private int looksInLack;
     private volatile boolean hasOffered;
+    private volatile OfferBoard.View latest = new OfferBoard.View(Map.of(), Set.of());
 
     public JobPlacement(Coordination coordination, Instance instance, LeaderGuards guards, LeaderMoves moves) {
         this.board = new OfferBoard(coordination, instance);
@@ -68,6 +69,7 @@ public final class JobPlacement {
 
     /** Works until it is cancelled. */
     public Mono<Void> run() {
+        guards.judgeSuccessorsBy(heir -> board.offers(latest, guards.offer()).canRunAll(heir, ""));
         guards.atClose(Mono.defer(() -> {
                     handover.dispose();
                     return hasOffered ? board.withdraw().timeout(LONGEST_FAREWELL) : Mono.empty();
@@ -93,6 +95,7 @@ public final class JobPlacement {
     }
 
     private Mono<Void> look(OfferBoard.View view) {
+        latest = view;
         JobOffer own = guards.offer();
         if (!own.equals(JobOffer.NONE)) {
             hasOffered = true;

@@ -40,6 +40,8 @@ public interface LeaderMoves {
                         && status.peers().stream()
                                 .anyMatch(peer -> peer.member().id().equals(instance)
                                         && peer.active()
+                                        && (peer.succession() == null
+                                                || peer.succession().obstacle() == null)
                                         && (!peer.member().learner()
                                                 || node.selfManaged().isPresent()));
             }

@@ -33,12 +33,17 @@ final class Offers {
     /** The instances that can run one of the jobs, and all that this one can. The one with the most comes first, so the moves end. */
     List<String> heirs(String leadership, Set<String> jobs) {
         return others.entrySet().stream()
-                .filter(each -> under(leadership, each.getValue()).containsAll(under(leadership, own)))
+                .filter(each -> canRunAll(each.getKey(), leadership))
                 .filter(each -> !Collections.disjoint(under(leadership, each.getValue()), jobs))
                 .sorted(Comparator.comparingInt(
                         each -> -under(leadership, each.getValue()).size()))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Whether the instance can run all that this one can under the leadership. */
+    boolean canRunAll(String instance, String leadership) {
+        return under(leadership, others.getOrDefault(instance, Map.of())).containsAll(under(leadership, own));
     }
 
     private static Set<String> under(String leadership, Map<String, Set<String>> offer) {

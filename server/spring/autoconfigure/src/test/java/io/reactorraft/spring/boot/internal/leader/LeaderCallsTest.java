@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.spring.boot.Soon;
 import java.time.Duration;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,23 @@ class LeaderCallsTest {
                 .thenAwait(Duration.ofSeconds(1))
                 .expectComplete()
                 .verify(Soon.LIMIT);
+        takes(true, true);
+    }
+
+    @Test
+    void aHandoverForAPriorityWaitsForAStreamAndHoldsNothingBackMeanwhile() {
+        calls.begin(Context.empty());
+        calls.countStreams(1);
+        CompletableFuture<Void> endOfStream = calls.refusing().toFuture();
+        StepVerifier.withVirtualTime(() -> calls.whenIdle(Mono.fromRunnable(() -> takes(false, false))))
+                .thenAwait(LeaderCalls.BEFORE_FIRST_HOLD)
+                .then(() -> takes(true, true))
+                .thenAwait(LeaderCalls.BETWEEN_HOLDS.multipliedBy(1_000))
+                .then(() -> assertThat(endOfStream).isNotDone())
+                .then(() -> calls.countStreams(-1))
+                .then(calls::end)
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
         takes(true, true);
     }
 
