@@ -81,7 +81,8 @@ class ServersInOneJvmTest {
                         new ServerConfig.Snapshots(64L << 20, 50),
                         ServerConfig.Sync.BATCH,
                         ServerConfig.Join.NONE,
-                        null),
+                        null,
+                        0),
                 "test");
     }
 

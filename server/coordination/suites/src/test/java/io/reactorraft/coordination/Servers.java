@@ -59,7 +59,8 @@ final class Servers {
                             ServerConfig.Snapshots.DEFAULTS,
                             ServerConfig.Sync.NONE,
                             ServerConfig.Join.NONE,
-                            null));
+                            null,
+                            0));
         }
         Flux.fromIterable(configs.keySet()).flatMap(this::start).blockLast(Form.PATIENCE);
     }

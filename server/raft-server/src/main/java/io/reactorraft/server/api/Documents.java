@@ -139,8 +139,9 @@ public final class Documents {
      * Who belongs to the cluster.
      *
      * @param dataId by which data directory this member is known; empty: none yet
+     * @param peers tell the priorities, as far as they are known
      */
-    public static ObjectNode members(List<Member> members, UnaryOperator<String> dataId) {
+    public static ObjectNode members(List<Member> members, UnaryOperator<String> dataId, List<Peer> peers) {
         ObjectNode body = Json.object();
         ArrayNode all = body.putArray("members");
         for (Member member : members) {
@@ -152,6 +153,12 @@ public final class Documents {
             each.put("voter", !member.learner());
             String known = dataId.apply(member.id());
             each.put("dataId", known.isEmpty() ? null : known);
+            for (Peer peer : peers) {
+                Peer.Succession succession = peer.succession();
+                if (succession != null && peer.member().id().equals(member.id())) {
+                    each.put("leaderPriority", succession.priority());
+                }
+            }
         }
         return body;
     }
@@ -266,6 +273,11 @@ public final class Documents {
         body.put("silentMillis", millis(peer.silence()));
         contact(body, peer.contact());
         standing(body, peer.standing());
+        Peer.Succession succession = peer.succession();
+        if (succession != null) {
+            body.put("leaderPriority", succession.priority());
+            body.put("cannotLead", succession.obstacle());
+        }
     }
 
     /** How this node reaches the member; nothing of itself. */

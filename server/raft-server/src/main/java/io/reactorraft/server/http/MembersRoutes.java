@@ -37,8 +37,7 @@ record MembersRoutes(Readiness gate) {
 
     private Mono<Answer> get(Exchange exchange) {
         Replica replica = exchange.pass(gate);
-        return Mono.just(
-                shown(replica.node().membership(), replica.node().membership().members()));
+        return Mono.just(shown(replica, replica.node().membership().members()));
     }
 
     private Mono<Answer> add(Exchange exchange) {
@@ -116,11 +115,12 @@ record MembersRoutes(Readiness gate) {
             Exchange exchange, Replica replica, Function<Membership, Mono<List<Member>>> change) {
         Membership membership = replica.node().membership();
         return Operations.change(change.apply(membership), exchange.remaining())
-                .map(members -> shown(membership, members));
+                .map(members -> shown(replica, members));
     }
 
-    private static Answer shown(Membership membership, List<Member> members) {
-        return Answer.json(Documents.members(members, membership::dataId));
+    private static Answer shown(Replica replica, List<Member> members) {
+        return Answer.json(Documents.members(
+                members, replica.node().membership()::dataId, replica.node().status().peers()));
     }
 
     private static List<Member> members(JsonNode body) {

@@ -40,6 +40,7 @@ interface Nodes {
                     .members(config.initialCluster())
                     .foundWithout(config.join().foundWithout().toArray(String[]::new))
                     .listen(config.peerListen().toString())
+                    .leaderPriority(config.leaderPriority())
                     .transport(transport)
                     .metrics(metrics)
                     .tracing(new TraceLog(config.id()))

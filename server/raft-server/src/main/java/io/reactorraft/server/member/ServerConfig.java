@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param initialCluster the members that start the cluster; counts for an empty data directory only
  * @param join whom a member asks that is none of the initial cluster
  * @param force to go on alone; null: never
+ * @param leaderPriority a leader hands over to a fit voter with a higher one
  */
 public record ServerConfig(
         String id,
@@ -37,7 +38,8 @@ public record ServerConfig(
         Snapshots snapshots,
         Sync sync,
         Join join,
-        @Nullable Force force) {
+        @Nullable Force force,
+        int leaderPriority) {
 
     public ServerConfig {
         initialCluster = List.copyOf(initialCluster);

@@ -6,6 +6,7 @@ const ADVICE = {
   'applier-halted': ['Changes are no longer applied', 'Read its log, then restart it. If several members halted, replace none.'],
   'slow-apply': ['Changes are applied slowly', 'Look for long pauses: memory, CPU, swap. The log shows what the thread does.'],
   'snapshots-fail': ['No snapshots are taken, so the log grows', 'Mend what the message names before the disk is full.'],
+  'log-held': ['Another group keeps the log from shrinking', 'Start or delete the group that the message names.'],
   'no-leader': ['A member knows no leader', 'Start the members that are down. Stop this one if it was removed.'],
   'member-behind': ['A member does not catch up', 'Look at its alarms, its disk and its log.'],
   'subscriber-blocks': ['Events are told late', 'The log shows what blocks the thread.'],

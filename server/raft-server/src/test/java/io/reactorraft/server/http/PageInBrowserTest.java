@@ -185,7 +185,8 @@ class PageInBrowserTest extends InBrowser {
                         ServerConfig.Snapshots.DEFAULTS,
                         ServerConfig.Sync.BATCH,
                         ServerConfig.Join.NONE,
-                        null),
+                        null,
+                        0),
                 "0.1.0");
     }
 

@@ -47,6 +47,7 @@ public final class FakeServers {
                 ServerConfig.Snapshots.DEFAULTS,
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
-                null);
+                null,
+                0);
     }
 }

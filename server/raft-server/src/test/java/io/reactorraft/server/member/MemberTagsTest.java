@@ -85,6 +85,7 @@ class MemberTagsTest {
                 ServerConfig.Snapshots.DEFAULTS,
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
-                null);
+                null,
+                0);
     }
 }

@@ -210,7 +210,8 @@ class ServerTest {
                 ServerConfig.Snapshots.DEFAULTS,
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
-                null);
+                null,
+                0);
         return new Server(config, "1.2.3", (ignored, tags, store, locks, metrics) -> {
             toldUrl.set(tags.get("http"));
             return node;

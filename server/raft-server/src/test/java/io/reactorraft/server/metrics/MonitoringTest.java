@@ -278,7 +278,8 @@ class MonitoringTest {
                         ServerConfig.Snapshots.DEFAULTS,
                         ServerConfig.Sync.BATCH,
                         ServerConfig.Join.NONE,
-                        null),
+                        null,
+                        0),
                 "test");
     }
 }

@@ -16,6 +16,7 @@ import io.reactorraft.server.text.SettingText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -207,6 +208,17 @@ public final class MemberCommand extends Subcommand implements Runnable {
                     each.path("address").asText(),
                     each.path("http").asText("-"));
         }
-        return table.text().stripTrailing();
+        return (table.text() + priorities(answer)).stripTrailing();
+    }
+
+    /** A line with the members' priorities; empty if none has any. */
+    static String priorities(JsonNode answer) {
+        StringJoiner line = new StringJoiner(", ", "Leader priorities: ", "\n");
+        boolean hasAny = false;
+        for (JsonNode each : answer.path("members")) {
+            line.add(each.path("id").asText() + " " + each.path("leaderPriority").asText("unknown"));
+            hasAny |= each.path("leaderPriority").asInt() != 0;
+        }
+        return hasAny ? line.toString() : "";
     }
 }

@@ -26,7 +26,7 @@ public final class StatusCommand extends ClientCommand {
             names = "--check",
             fallbackValue = FlagValues.YES,
             description =
-                    "Exit 1 unless a leader is known, every member is alive, none copies a snapshot, and none raises an alarm.")
+                    "Exit 1 unless a leader is known, every member is alive and has caught up, and none raises an alarm.")
     private boolean check;
 
     @Override
@@ -150,7 +150,13 @@ public final class StatusCommand extends ClientCommand {
                     member.path("http").asText("-"),
                     version(id.equals(status.path("id").asText()) ? status : others.get(id)));
         }
-        StringBuilder text = new StringBuilder(seen).append(table.text());
+        StringBuilder text = new StringBuilder(seen).append(table.text()).append(MemberCommand.priorities(status));
+        for (JsonNode member : status.path("members")) {
+            String obstacle = obstacle(member);
+            if (obstacle != null && member.path("active").asBoolean(true)) {
+                text.append(obstacle).append('\n');
+            }
+        }
         for (JsonNode part : status.path("parts")) {
             List<String> missing = new ArrayList<>();
             part.path("heldUpBy").forEach(member -> missing.add(member.asText()));
@@ -181,7 +187,15 @@ public final class StatusCommand extends ClientCommand {
             if (member.path("state").asText().equals("snapshot")) {
                 return member.path("id").asText() + " copies a snapshot";
             }
+            if (obstacle(member) != null) {
+                return obstacle(member);
+            }
         }
         return null;
+    }
+
+    private static @Nullable String obstacle(JsonNode member) {
+        JsonNode why = member.path("cannotLead");
+        return why.isTextual() ? member.path("id").asText() + " cannot lead now: " + why.asText() : null;
     }
 }

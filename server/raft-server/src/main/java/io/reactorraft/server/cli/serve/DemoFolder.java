@@ -104,7 +104,8 @@ final class DemoFolder implements AutoCloseable {
                 ServerConfig.Snapshots.DEFAULTS,
                 ServerConfig.Sync.BATCH,
                 ServerConfig.Join.NONE,
-                null);
+                null,
+                0);
     }
 
     private static List<Member> freshMembers(int nodes) throws IOException {

@@ -136,6 +136,15 @@ public final class ServeOptions {
     String forceNewCluster = "";
 
     @Option(
+            names = "--leader-priority",
+            paramLabel = "N",
+            defaultValue = "0",
+            description =
+                    "A leader hands over to a fit voter with a higher priority. May be negative; every voter may still be"
+                            + " elected. Default: ${DEFAULT-VALUE}.")
+    int leaderPriority;
+
+    @Option(
             names = "--heartbeat",
             paramLabel = "TIME",
             defaultValue = "100ms",

@@ -91,7 +91,8 @@ public final class ServeSettings {
                 new ServerConfig.Snapshots(options.snapshotBytes, options.snapshotEntries),
                 options.sync,
                 new ServerConfig.Join(seeds(), options.learner, foundWithout()),
-                force(report));
+                force(report),
+                options.leaderPriority);
     }
 
     private SecurityFiles security(HostPort peerListen, List<Member> members) {

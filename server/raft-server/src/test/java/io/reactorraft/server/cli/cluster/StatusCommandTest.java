@@ -60,6 +60,18 @@ class StatusCommandTest {
     }
 
     @Test
+    void prioritiesAreShownAndAMemberThatRestoresFailsTheCheck() {
+        String restores = "\"id\":\"n2\",\"leaderPriority\":-1,\"cannotLead\":\"it restores a snapshot\"";
+        tells(leader, status("n1", "leader", "", url(leader)).replace("\"id\":\"n2\"", restores));
+        tells(follower, status("n2", "follower", "", url(leader)));
+
+        assertThat(run(leader, "status").out())
+                .endsWith("Leader priorities: n1 unknown, n2 -1\nn2 cannot lead now: it restores a snapshot\n");
+        assertThat(run(leader, "status", "--check").err())
+                .isEqualTo("raft-server status: n2 cannot lead now: it restores a snapshot\n");
+    }
+
+    @Test
     void aLeaderWithoutAnAddressForClientsIsTheReasonThatIsGiven() {
         tells(follower, status("n2", "follower", "", null));
 

@@ -37,6 +37,20 @@ class LayeredDefaultsTest {
     }
 
     @Test
+    void aPriorityComesFromAnyLayerAsPeopleTypeIt() throws IOException {
+        assertThat(parse(Map.of(), "").leaderPriority).isZero();
+        assertThat(parse(Map.of(), "", "--leader-priority", "-1").leaderPriority).isEqualTo(-1);
+        assertThat(parse(Map.of(), "", "--leader-priority=+2").leaderPriority).isEqualTo(2);
+        assertThat(parse(Map.of(), "leader-priority: -3 # the small one\n").leaderPriority).isEqualTo(-3);
+        for (String typed : List.of("-10", " -10\r", "\"-10\"", "-010", "\u221210", "\u201310")) {
+            assertThat(parse(Map.of("RAFT_LEADER_PRIORITY", typed), "leader-priority: 5\n").leaderPriority)
+                    .as(typed)
+                    .isEqualTo(-10);
+        }
+        assertThat(parse(Map.of("RAFT_LEADER_PRIORITY", ""), "leader-priority: 5\n").leaderPriority).isEqualTo(5);
+    }
+
+    @Test
     void whatIsRequiredMayComeFromAnyLayer() throws IOException {
         ServeOptions options = new ServeOptions();
         command(options, Map.of("RAFT_ID", "n1", "RAFT_DATA_DIR", "d"), "initial-cluster: [n1=a:1, n2=b:2]\n")

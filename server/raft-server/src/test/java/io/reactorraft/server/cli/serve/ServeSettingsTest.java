@@ -46,6 +46,12 @@ class ServeSettingsTest {
     }
 
     @Test
+    void itHasThePriorityThatItIsTold() {
+        options.leaderPriority = -1;
+        assertThat(ServeSettings.check(options, line -> {}).leaderPriority()).isEqualTo(-1);
+    }
+
+    @Test
     void itsClusterIsFoundedWithoutThoseThatAreNamed() {
         assertThat(ServeSettings.check(options, line -> {}).join().foundWithout())
                 .isEmpty();
