@@ -110,7 +110,15 @@ final class LocalHost implements RaftHost {
         // The log goes first: a snapshot that no mark names is removed at the next start, but a mark without its snapshot is damage.
         Mono<Void> deletion =
                 open().then(Mono.defer(() -> log.delete(groupId))).then(Mono.defer(() -> snapshots.delete(groupId)));
-        return nodes.delete(groupId, deletion).publishOn(RaftSchedulers.blocking());
+        return nodes.withoutNode(groupId, "delete the group", deletion).publishOn(RaftSchedulers.blocking());
+    }
+
+    @Override
+    public Mono<Void> reuse(String groupId) {
+        // A deletion that broke off may have left snapshots.
+        Mono<Void> leftovers = Mono.defer(() -> log.groups().contains(groupId) ? Mono.empty() : snapshots.delete(groupId));
+        Mono<Void> reuse = open().then(leftovers).then(Mono.defer(() -> log.reuse(groupId)));
+        return nodes.withoutNode(groupId, "reuse its id", reuse).publishOn(RaftSchedulers.blocking());
     }
 
     /** Both stores open once, whoever asks first. */

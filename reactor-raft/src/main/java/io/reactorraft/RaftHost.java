@@ -42,11 +42,18 @@ public interface RaftHost {
     Mono<SortedSet<String>> groups();
 
     /**
-     * Deletes this host's log and snapshots of a group for good. Other hosts keep theirs. A group without data is no error.
+     * Deletes this host's log and snapshots of a group for good. Other hosts keep theirs. A group without data is no error. The host has
+     * then forgotten its votes in that group, so it refuses to start a node of the group until {@link #reuse}.
      *
      * <p>Signals an {@link IllegalStateException} while the group has a node here that has not stopped.
      */
     Mono<Void> delete(String groupId);
+
+    /**
+     * Allows a new group with the id of a deleted group. Call it only once every member has deleted the old group: a member that had
+     * forgotten its votes could otherwise help two leaders into office. An id that was not deleted is no error.
+     */
+    Mono<Void> reuse(String groupId);
 
     /** Stops all nodes, each of which hands its leadership over. Then closes the port and the files, and ends the threads. Idempotent. */
     Mono<Void> stop();

@@ -177,6 +177,9 @@ final class Handshake {
 
     private @Nullable Refusal refusalOfEarlier(String groupId, Hello other) {
         long ours = standing(groupId).getGeneration();
+        if (ours <= 0) {
+            return null; // nobody is of an earlier generation, and the search below is slow among a thousand groups
+        }
         long theirs = other.getSelf().getStandingsList().stream()
                 .filter(each -> each.getGroupId().equals(groupId) && each.hasGeneration())
                 .map(Standing::getGeneration)

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +30,7 @@ final class PeerGroups {
 
     private final String peerId;
     private final Wiring wiring;
-    private final Set<String> named = new CopyOnWriteArraySet<>();
+    private final Set<String> named = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> nextReportNanos = new ConcurrentHashMap<>();
     private final Map<String, Told> told = new HashMap<>();
     private final Map<String, ByteString> met = new HashMap<>();

@@ -5,7 +5,8 @@ import io.reactorraft.proto.Standing;
 import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What is known of a peer's way and clock. Thread-safe. */
@@ -43,8 +44,9 @@ final class PeerHealth {
     synchronized Duration answered(ProbeReply reply, long askedMillis, long roundTripNanos) {
         long tripMillis = Duration.ofNanos(roundTripNanos).toMillis();
         long skew = reply.getTimeMillis() - (askedMillis + tripMillis / 2);
-        measured = new Measured(
-                Duration.ofNanos(roundTripNanos), Duration.ofMillis(skew), List.copyOf(reply.getStandingsList()));
+        Map<String, Standing> standings = new HashMap<>();
+        reply.getStandingsList().forEach(standing -> standings.putIfAbsent(standing.getGroupId(), standing));
+        measured = new Measured(Duration.ofNanos(roundTripNanos), Duration.ofMillis(skew), standings);
         long certain = Math.max(0, Math.abs(skew) - tripMillis / 2 - 1);
         return Duration.ofMillis(skew < 0 ? -certain : certain);
     }
@@ -61,20 +63,12 @@ final class PeerHealth {
                 objection == null ? failedAt : objection.since(),
                 measured.roundTrip(),
                 measured.clockSkew(),
-                measured.of(groupId));
+                measured.standings().get(groupId));
     }
 
     private record Measured(
-            @Nullable Duration roundTrip, @Nullable Duration clockSkew, List<Standing> standings) {
+            @Nullable Duration roundTrip, @Nullable Duration clockSkew, Map<String, Standing> standings) {
 
-        static final Measured NOTHING = new Measured(null, null, List.of());
-
-        @Nullable
-        Standing of(String groupId) {
-            return standings.stream()
-                    .filter(standing -> standing.getGroupId().equals(groupId))
-                    .findFirst()
-                    .orElse(null);
-        }
+        static final Measured NOTHING = new Measured(null, null, Map.of());
     }
 }

@@ -118,11 +118,11 @@ final class PeerLink {
         return standing != null ? standing.address() : addresses.current();
     }
 
-    /** Asks the peer where it stands, now. */
+    /** Asks the peer where it stands, soon. */
     void ask() {
         WelcomedConnection standing = session();
-        if (standing != null) {
-            prober.ask(standing).subscribe(null, lost -> {}); // the next connection is asked at once
+        if (standing != null) { // the next connection is asked at once
+            prober.askSoon(standing);
         }
     }
 

@@ -8,6 +8,7 @@ import io.reactorraft.spi.Metric;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -21,10 +22,17 @@ final class Prober {
     /** Clocks that are further apart are warned of: leases, and whoever reads logs side by side, rely on them. */
     static final Duration MAX_SKEW = Duration.ofSeconds(1);
 
+    /** The pause after a question that a group has asked for. Each answer covers all groups, so one question serves all that wait. */
+    static final long PAUSE_MICROS_A_GROUP = 200;
+
     private final String peerId;
     private final Wiring wiring;
     private final PeerHealth health;
     private final Set<String> groups;
+
+    // These two belong to the control loop.
+    private @Nullable WelcomedConnection asked;
+    private boolean isWantedAgain;
 
     Prober(String peerId, Wiring wiring, PeerHealth health, Set<String> groups) {
         this.peerId = peerId;
@@ -36,6 +44,28 @@ final class Prober {
     /** Asks at once and then in intervals, until the connection is gone; ends it where no answer comes. */
     void watch(WelcomedConnection session) {
         session.connection().repeat(new Watch(session), wiring.config().keepAliveInterval());
+    }
+
+    /** Asks now, or after the question that is under way. On the control loop. */
+    void askSoon(WelcomedConnection session) {
+        if (asked != null && asked.connection() == session.connection()) {
+            isWantedAgain = true;
+            return;
+        }
+        asked = session;
+        isWantedAgain = false;
+        long pauseMillis = groups.size() * PAUSE_MICROS_A_GROUP / 1000;
+        Runnable later = () -> wiring.loops().schedule(() -> askAgainIfWanted(session), pauseMillis);
+        ask(session).subscribe(null, lost -> later.run(), later);
+    }
+
+    private void askAgainIfWanted(WelcomedConnection session) {
+        if (asked == session) {
+            asked = null;
+            if (isWantedAgain && !session.connection().isDisposed()) {
+                askSoon(session);
+            }
+        }
     }
 
     /** Asks once. Completes on the connection's event loop; fails with the connection, or where the answer is garbled. */

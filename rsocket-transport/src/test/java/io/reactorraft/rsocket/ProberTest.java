@@ -19,7 +19,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import reactor.core.Scannable;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.test.StepVerifier;
+import io.rsocket.util.DefaultPayload;
+import java.util.stream.IntStream;
 
 @DisplayName("The question whether a peer lives")
 class ProberTest {
@@ -64,6 +69,35 @@ class ProberTest {
         assertThat(last.await(SocketPair.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(order).contains(QUESTION);
         assertThat(order.size() - order.indexOf(QUESTION)).isGreaterThan(100);
+    }
+
+    @Test
+    void theQuestionsOfManyGroupsBecomeOneMoreQuestion() {
+        Sinks.Many<Sinks.One<Payload>> asked = Sinks.many().replay().all();
+        RSocket peer = new RSocket() {
+            @Override
+            public Mono<Payload> requestResponse(Payload question) {
+                question.release();
+                Sinks.One<Payload> answer = Sinks.one();
+                asked.tryEmitNext(answer);
+                return answer.asMono();
+            }
+        };
+        Hello nobody = Hello.getDefaultInstance();
+        WelcomedConnection session =
+                new WelcomedConnection(pair.near(), peer, new Handshake.Welcome(nobody, nobody, Map.of()), "far");
+        Prober prober = prober();
+
+        Mono.fromRunnable(() -> IntStream.range(0, 1_000).forEach(group -> prober.askSoon(session)))
+                .subscribeOn(loops.scheduler())
+                .block(SocketPair.SOON);
+
+        assertThat(asked.scan(Scannable.Attr.BUFFERED)).isEqualTo(1);
+        StepVerifier.create(asked.asFlux())
+                .consumeNextWith(first -> first.tryEmitValue(DefaultPayload.create(new byte[0])))
+                .expectNextCount(1)
+                .thenCancel()
+                .verify(SocketPair.SOON);
     }
 
     private void bulk() {

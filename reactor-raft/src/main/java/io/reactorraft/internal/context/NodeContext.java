@@ -34,11 +34,12 @@ public record NodeContext(
     }
 
     public static NodeContext of(NodeSettings settings, NodeServices services, NodeThreads threads, GroupLease lease, @Nullable HostShare share) {
+        Lifecycle lifecycle = new Lifecycle(settings.logPrefix(), threads, settings.shareOfGrace(1));
         return new NodeContext(
                 settings,
-                services,
+                lifecycle.logFence().around(services),
                 threads,
-                new Lifecycle(settings.logPrefix(), threads, settings.shareOfGrace(1)),
+                lifecycle,
                 new RunLoop(threads.loop().createWorker(), threads.nanoTime()),
                 bootId(threads.seed()),
                 lease,

@@ -72,16 +72,16 @@ public final class HostedNodes implements NodeFactory.Maker {
         return appends.limit() / Math.max(1, nodes.size());
     }
 
-    /** Runs the deletion to its end, and lets no node of the group be built meanwhile. */
-    public Mono<Void> delete(String groupId, Mono<Void> deletion) {
+    /** Runs a step of a deletion to its end, and lets no node of the group be built meanwhile. {@code toDo} names it in a refusal. */
+    public Mono<Void> withoutNode(String groupId, String toDo, Mono<Void> deletion) {
         return Mono.defer(() -> {
-            beginDeleting(groupId);
+            beginDeleting(groupId, toDo);
             return deletion.doOnTerminate(() -> endDeleting(groupId)).cache();
         });
     }
 
-    private synchronized void beginDeleting(String groupId) {
-        requireFree(groupId, "delete the group");
+    private synchronized void beginDeleting(String groupId, String toDo) {
+        requireFree(groupId, toDo);
         deleting.add(groupId);
     }
 

@@ -50,7 +50,8 @@ public final class TaskWatchdog {
         return hangs;
     }
 
-    private String stack() {
+    /** The thread of the queue's latest task, and where it is now. Any thread. */
+    public String stack() {
         Thread thread = queue.runner();
         StringBuilder stack = new StringBuilder(thread == null ? "(its thread is not known)" : thread.getName());
         if (thread != null) {

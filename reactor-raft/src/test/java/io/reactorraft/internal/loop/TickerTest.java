@@ -3,6 +3,9 @@ package io.reactorraft.internal.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -19,6 +22,18 @@ class TickerTest {
     private final Scheduler.Worker loop = time.createWorker();
     private final AtomicInteger due = new AtomicInteger();
     private final Ticker ticker = new Ticker(loop, TICK, () -> time.now(TimeUnit.NANOSECONDS), due::incrementAndGet);
+
+    @Test
+    void alignedTickersThatBeganAtDifferentMomentsTickTogether() {
+        List<Long> moments = new ArrayList<>();
+        for (int millis : List.of(3, 41, 77)) {
+            time.advanceTimeTo(Instant.ofEpochMilli(millis));
+            new Ticker(loop, TICK, () -> time.now(TimeUnit.NANOSECONDS), () -> moments.add(time.now(TimeUnit.MILLISECONDS)), true)
+                    .await(millis < 50 ? 3 : 2);
+        }
+        time.advanceTimeBy(Duration.ofSeconds(1));
+        assertThat(moments).containsExactly(300L, 300L, 300L);
+    }
 
     @Test
     void timeBeginsOnTheLoopsThreadWhoeverBeginsIt() {

@@ -15,13 +15,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program that the README shows is compiled and run from the README's own text: three processes elect a leader. */
+/** The programs of the README and of the page on many groups are compiled from their own text, and run in three processes. */
 class ReadmeProgramTest {
 
     private static final Path README = Path.of("../../README.md");
+
+    private static final Path PAGES = Path.of("../../server/docs/embedding");
 
     private static final Duration SOON = Duration.ofMinutes(2);
 
@@ -30,16 +33,11 @@ class ReadmeProgramTest {
 
     @Test
     void helloLeadershipElectsALeader() throws IOException {
-        String source = programNamed("HelloLeadership");
-        List<Integer> ports = FreePorts.find(3);
-        for (int i = 0; i < 3; i++) { // the README's own ports may be taken on this machine
-            source = source.replace("localhost:700" + (i + 1), "localhost:" + ports.get(i));
-        }
-        compile("HelloLeadership", source);
+        compile("HelloLeadership", withFreePorts(programNamed("HelloLeadership", README)));
         List<ServerProcess> nodes = new ArrayList<>();
         try {
             for (String id : List.of("n1", "n2", "n3")) {
-                nodes.add(ServerProcess.run(directory, id, command(id)));
+                nodes.add(ServerProcess.run(directory, id, command("HelloLeadership", id)));
             }
             for (ServerProcess node : nodes) {
                 node.awaitOut(line -> line.contains("leaderId=n"), SOON);
@@ -50,6 +48,33 @@ class ReadmeProgramTest {
         } finally {
             nodes.forEach(ServerProcess::close);
         }
+    }
+
+    @Test
+    @Tag("campaign")
+    void eachProcessOfShardsComesToLeadTenGroups() throws IOException {
+        compile("Counter", programNamed("Counter", PAGES.resolve("state-machines.md")));
+        compile("Shards", withFreePorts(programNamed("Shards", PAGES.resolve("many-groups.md"))));
+        List<ServerProcess> hosts = new ArrayList<>();
+        try {
+            for (String id : List.of("n1", "n2", "n3")) {
+                hosts.add(ServerProcess.run(directory, id, command("Shards", id)));
+            }
+            RealNodes.await("that each process leads ten groups", () -> hosts.stream()
+                    .map(ServerProcess::outLines)
+                    .allMatch(lines ->
+                            !lines.isEmpty() && lines.get(lines.size() - 1).endsWith(" leads 10 of 30 groups")));
+        } finally {
+            hosts.forEach(ServerProcess::close);
+        }
+    }
+
+    /** The ports of the pages may be taken on this machine. */
+    private static String withFreePorts(String source) {
+        List<Integer> ports = FreePorts.find(3);
+        return Pattern.compile("localhost:700([123])")
+                .matcher(source)
+                .replaceAll(port -> "localhost:" + ports.get(Integer.parseInt(port.group(1)) - 1));
     }
 
     /** Whether they come to agree; on a slow machine a first leader may be replaced before everyone has named it. */
@@ -73,15 +98,15 @@ class ReadmeProgramTest {
         return false;
     }
 
-    /** The Java block of the README that declares this class. */
-    private static String programNamed(String name) throws IOException {
-        Matcher blocks = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(README));
+    /** The Java block of the page that declares this class. */
+    private static String programNamed(String name, Path page) throws IOException {
+        Matcher blocks = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(page));
         while (blocks.find()) {
-            if (blocks.group(1).contains("class " + name)) {
+            if (blocks.group(1).contains("class " + name + " ")) {
                 return blocks.group(1);
             }
         }
-        throw new AssertionError("README.md shows no program " + name);
+        throw new AssertionError(page + " shows no program " + name);
     }
 
     private void compile(String name, String source) throws IOException {
@@ -92,7 +117,7 @@ class ReadmeProgramTest {
                         said,
                         null,
                         null,
-                        List.of("-d", directory.toString(), "-cp", System.getProperty("java.class.path")),
+                        List.of("-d", directory.toString(), "-cp", classPath()),
                         null,
                         compiler.getStandardFileManager(null, null, null).getJavaFileObjects(file.toFile()))
                 .call();
@@ -100,11 +125,14 @@ class ReadmeProgramTest {
     }
 
     /** As the README says: the class path, and no flag for the JVM. */
-    private List<String> command(String id) {
+    private List<String> command(String program, String id) {
         return List.of(
                 "sh",
                 "-c",
-                "cd '" + directory + "' && exec '" + Java.program() + "' -cp '" + directory + ":"
-                        + System.getProperty("java.class.path") + "' HelloLeadership " + id);
+                "cd '" + directory + "' && exec '" + Java.program() + "' -cp '" + classPath() + "' " + program + " " + id);
+    }
+
+    private String classPath() {
+        return directory + ":" + System.getProperty("java.class.path");
     }
 }
