@@ -130,11 +130,19 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         }
     }
 
+    /** The search may have begun a call of a state machine while no member ran. That call ends before the apply thread's next task. */
+    private Mono<Void> endCalls() {
+        Mono<Void> idle = Mono.fromRunnable(() -> {})
+                .subscribeOn(instance.threads().apply())
+                .then();
+        return instance.briefly(machines.calls().close(instance.lifecycle()::why).then(idle));
+    }
+
     /** Ends the present membership in order, and all streams. Never fails. */
     Mono<Void> stop() {
         return Mono.defer(() -> {
                     running.dispose();
-                    return tenure.stop();
+                    return tenure.stop().then(Mono.defer(this::endCalls));
                 })
                 .subscribeOn(instance.control())
                 .doOnTerminate(() -> {

@@ -95,6 +95,12 @@ public final class NodeStatus implements RunLoop.Turn {
 
     /** The node at this moment. A subscriber that was told of a leadership finds it here, even before the loop has ended its turn. Any thread. */
     public RaftStatus latest() {
+        return node.lifecycle().state() == Lifecycle.State.CLOSED
+                ? Statuses.afterTheEnd(known(), node.lifecycle().leftBehind())
+                : known();
+    }
+
+    private RaftStatus known() {
         RaftStatus now = status;
         if (now != null) {
             boolean hasEnded = node.lifecycle().state() == Lifecycle.State.CLOSED;

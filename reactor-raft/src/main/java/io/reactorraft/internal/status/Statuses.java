@@ -5,9 +5,14 @@ import io.reactorraft.Leadership;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** The status of a node at the times when its loop takes none. */
 final class Statuses {
+    private static final Set<Alarm.Kind> OF_HANGING_WORK =
+            Set.of(Alarm.Kind.SLOW_APPLY, Alarm.Kind.DISK_STALLED, Alarm.Kind.SUBSCRIBER_BLOCKS);
+
     private Statuses() {}
 
     /** The status of a node that has not read its log yet, or searches for its group. */
@@ -25,16 +30,29 @@ final class Statuses {
     static RaftStatus with(RaftStatus status, Leadership latest) {
         return latest.equals(status.leadership())
                 ? status
-                : new RaftStatus(
-                        latest,
-                        status.firstIndex(),
-                        status.lastIndex(),
-                        status.commitIndex(),
-                        status.appliedIndex(),
-                        status.peers(),
-                        status.alarms(),
-                        status.timers(),
-                        status.parts(),
-                        status.takenNanos());
+                : with(status, latest, status.alarms());
+    }
+
+    /** The last status of a node that has ended. An alarm of work that hangs lasts as long as that work, and not for ever. */
+    static RaftStatus afterTheEnd(RaftStatus last, List<Alarm> leftBehind) {
+        List<Alarm> alarms = Stream.concat(
+                        last.alarms().stream().filter(alarm -> !OF_HANGING_WORK.contains(alarm.kind())),
+                        leftBehind.stream())
+                .toList();
+        return with(last, last.leadership(), alarms);
+    }
+
+    private static RaftStatus with(RaftStatus status, Leadership leadership, List<Alarm> alarms) {
+        return new RaftStatus(
+                leadership,
+                status.firstIndex(),
+                status.lastIndex(),
+                status.commitIndex(),
+                status.appliedIndex(),
+                status.peers(),
+                alarms,
+                status.timers(),
+                status.parts(),
+                status.takenNanos());
     }
 }
