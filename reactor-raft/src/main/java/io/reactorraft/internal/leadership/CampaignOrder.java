@@ -43,7 +43,7 @@ final class CampaignOrder {
     }
 
     /** The same on every JVM and in every release. Names that differ in one digit get unrelated lots. */
-    private static long lot(String groupId, String id) {
+    static long lot(String groupId, String id) {
         long mixed = ((long) groupId.hashCode() << 32) + id.hashCode();
         for (int round = 0; round < 3; round++) {
             mixed = (mixed ^ (mixed >>> 29)) * 0x9E3779B97F4A7C15L;

@@ -186,11 +186,15 @@ public final class Successors {
         return report != null && report.hasApplied(ledFromIndex);
     }
 
-    /** The better successor is the greater: by its priority if it has next to nothing to catch up on, and then by its state. */
+    /**
+     * The better successor is the greater: by its priority if it has next to nothing to catch up on, and then by its state. Among equals
+     * the group's lot decides, so that a process that stops spreads its leaderships.
+     */
     Comparator<Map.Entry<String, PeerProgress>> byMerit(RawNode core) {
         return Comparator.<Map.Entry<String, PeerProgress>>comparingLong(
                         voter -> isLevel(core, voter) ? priority(voter.getKey()) : Long.MIN_VALUE)
-                .thenComparingLong(voter -> voter.getValue().match() - unapplied(core, voter.getKey()));
+                .thenComparingLong(voter -> voter.getValue().match() - unapplied(core, voter.getKey()))
+                .thenComparingLong(voter -> CampaignOrder.lot(node.groupId(), voter.getKey()));
     }
 
     private boolean isLevel(RawNode core, Map.Entry<String, PeerProgress> voter) {
