@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
-import reactor.core.Scannable;
+import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
@@ -74,11 +74,13 @@ class ProberTest {
     @Test
     void theQuestionsOfManyGroupsBecomeOneMoreQuestion() {
         Sinks.Many<Sinks.One<Payload>> asked = Sinks.many().replay().all();
+        AtomicInteger questions = new AtomicInteger();
         RSocket peer = new RSocket() {
             @Override
             public Mono<Payload> requestResponse(Payload question) {
                 question.release();
                 Sinks.One<Payload> answer = Sinks.one();
+                questions.incrementAndGet();
                 asked.tryEmitNext(answer);
                 return answer.asMono();
             }
@@ -92,7 +94,7 @@ class ProberTest {
                 .subscribeOn(loops.scheduler())
                 .block(SocketPair.SOON);
 
-        assertThat(asked.scan(Scannable.Attr.BUFFERED)).isEqualTo(1);
+        assertThat(questions).hasValue(1);
         StepVerifier.create(asked.asFlux())
                 .consumeNextWith(first -> first.tryEmitValue(DefaultPayload.create(new byte[0])))
                 .expectNextCount(1)

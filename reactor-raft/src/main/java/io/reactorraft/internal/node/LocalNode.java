@@ -31,6 +31,7 @@ import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,11 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
     @Override
     public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
         return parts.members().beforeHandover(drain);
+    }
+
+    @Override
+    public Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
+        return parts.members().aroundPriorityHandover(guard);
     }
 
     @Override

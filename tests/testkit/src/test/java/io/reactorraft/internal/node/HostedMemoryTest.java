@@ -16,12 +16,16 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** A follower on a host keeps what its leader sends within the host's budget, however slow its disk is. */
@@ -44,6 +48,8 @@ class HostedMemoryTest {
 
     @BeforeEach
     void receiveAllThatFits() {
+        log.open(Path.of("n1"), "default", "n1").subscribe();
+        time.advanceTimeBy(Duration.ofSeconds(1));
         loop.begin(core, memory);
         loop.readies().subscribe(readies::add);
         LongStream.rangeClosed(1, 3)
@@ -76,7 +82,11 @@ class HostedMemoryTest {
         for (Ready ready : List.copyOf(readies)) {
             Write write = ready.write();
             if (write != null) {
-                log.append("", write.hardState(), write.entries()).subscribe();
+                Mono<Void> append = log.append("default", HardState.newBuilder().setTerm(1).build(), write.entries());
+                StepVerifier.create(append)
+                        .then(() -> time.advanceTimeBy(Duration.ofSeconds(1)))
+                        .expectComplete()
+                        .verify(Duration.ofMinutes(1));
                 loop.post(own -> own.written(write.number()));
             }
         }
