@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Leaders go where their priorities say, whatever the faults. {@code -Dpriority.seed=N} plays one seed, and tells its story. */
+/**
+ * Leaders go where their priorities say, whatever the faults. {@code -Dpriority.first=N} begins with another seed. {@code
+ * -Dpriority.seed=N} plays one seed, and tells its story.
+ */
 @Tag("campaign")
 class PrioritiesTest {
 
@@ -21,7 +24,8 @@ class PrioritiesTest {
             return;
         }
         int seeds = Campaigns.areFull() ? 400 : Campaigns.share(40, 4);
-        for (long seed = 1; seed <= seeds; seed++) {
+        long first = Long.getLong("priority.first", 1);
+        for (long seed = first; seed < first + seeds; seed++) {
             assertThat(PriorityRun.run(seed, reached, null).violation())
                     .as("seed %d", seed)
                     .isNull();

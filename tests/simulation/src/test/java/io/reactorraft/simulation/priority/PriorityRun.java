@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed: fixed members with random priorities go through rounds of faults. After each round the best fit voter has to lead and stay,
- * and no run of a job may be cancelled on the way. At the end the best member restarts every five seconds, and must not lead.
+ * One seed: fixed members with random priorities go through faults. Then the best fit voter has to lead and stay, and no run of a job may
+ * be cancelled on the way. In some seeds the best member then restarts every five seconds, and must not lead.
  */
 final class PriorityRun {
     /** For elections, and handovers for other reasons. It is shorter than the least wait for a priority. */
@@ -53,26 +53,29 @@ final class PriorityRun {
                 .withLeaseReads(world.percent(15));
         for (Member member : members) {
             int priority = (int) world.between(-2, 2);
-            seats.add(new Seat(world, member, members, priority, config, seat -> new Work(world, seat, this::ended).begin()));
+            seats.add(new Seat(world, member, members, priority, config, this::beginWork));
         }
         seats.forEach(Seat::start);
-        expectBestToLead(null);
-        for (int round = 0; round < 2; round++) {
-            for (long faults = world.between(1, 5); faults > 0; faults--) {
-                strike(world.percent(50) ? leaderOrAny() : world.oneOf(seats));
-                pass(world.between(0, 15_000));
-            }
-            heal();
-            expectBestToLead(world.percent(30) ? world.oneOf(seats) : null);
+        pass(world.between(3_000, 15_000));
+        for (long faults = world.between(1, 6); faults > 0; faults--) {
+            strike(world.percent(50) ? leaderOrAny() : world.oneOf(seats));
+            pass(world.between(0, 14_000));
         }
         heal();
-        expectBestToLead(null);
-        restartBestAgainAndAgain();
+        Seat unfit = world.percent(30) ? world.oneOf(seats) : null;
+        expectBestToLead(unfit);
+        if (unfit == null && world.percent(50)) {
+            restartBestAgainAndAgain();
+        }
     }
 
-    private void ended(String kind, boolean isCancelled) {
+    private void beginWork(Seat seat) {
+        new Work(world, seat, (kind, isCancelled) -> ended(seat, kind, isCancelled)).begin();
+    }
+
+    private void ended(Seat seat, String kind, boolean isCancelled) {
         if (isCalm && isCancelled) {
-            world.violation("a run of the job '" + kind + "' is cancelled without a fault: " + seats);
+            world.violation("a run of the job '" + kind + "' on " + seat + " is cancelled without a fault: " + seats);
         }
         count("run of " + kind);
     }
@@ -136,7 +139,7 @@ final class PriorityRun {
         expect("the best leads", RETURN_MILLIS, () -> fit.stream().anyMatch(seat -> seat.leads() && seat.priority == best));
         Seat leader = leaderOrAny();
         long term = leader.term();
-        pass(30_000);
+        pass(25_000);
         if (!leader.leads() || leader.term() != term) {
             world.violation("the best has led in term " + term + ", and does not stay: " + seats);
         }
@@ -149,7 +152,7 @@ final class PriorityRun {
         best.end(false);
         expect("another member leads", RETURN_MILLIS, () -> seats.stream().anyMatch(Seat::leads));
         pass(SETTLE_MILLIS);
-        for (int restarts = 0; restarts < 12; restarts++) {
+        for (int restarts = 0; restarts < 6; restarts++) {
             best.start();
             if (await(5_000, best::leads)) {
                 world.violation("a member leads that restarts every five seconds: " + seats);

@@ -151,8 +151,9 @@ final class Seat {
 
         @Override
         public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
-            return snapshot.doOnNext(bytes -> count = Codec.int64().decode(bytes))
-                    .then(after(world.between(0, world.percent(25) ? SLOW_RESTORE_MILLIS : 10)));
+            long millis = world.between(0, world.percent(25) ? SLOW_RESTORE_MILLIS : 10);
+            world.tell(member.id(), () -> "restores for " + millis + " ms");
+            return snapshot.doOnNext(bytes -> count = Codec.int64().decode(bytes)).then(after(millis));
         }
     }
 }

@@ -16,7 +16,7 @@ import reactor.core.publisher.Sinks;
 
 /** The application of one process: writes, and each kind of job. Runs last far longer than the ten timeouts of a handover. */
 final class Work {
-    private static final long LONGEST_RUN_MILLIS = 40_000;
+    private static final long LONGEST_RUN_MILLIS = 25_000;
 
     private final SimulatedWorld world;
     private final Seat seat;
