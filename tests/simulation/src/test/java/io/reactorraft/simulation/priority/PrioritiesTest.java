@@ -23,7 +23,7 @@ class PrioritiesTest {
             assertThat(PriorityRun.run(only, reached, System.out::println).violation()).isNull();
             return;
         }
-        int seeds = Campaigns.areFull() ? 400 : Campaigns.share(40, 4);
+        int seeds = Campaigns.areFull() ? 400 : Campaigns.share(60, 6);
         long first = Long.getLong("priority.first", 1);
         for (long seed = first; seed < first + seeds; seed++) {
             assertThat(PriorityRun.run(seed, reached, null).violation())

@@ -29,6 +29,7 @@ final class PriorityRun {
     private final Map<String, Integer> reached;
     private final List<Seat> seats = new ArrayList<>();
     private boolean isCalm;
+    private @Nullable Seat unfit; // stays down, or without room on its disk
 
     private PriorityRun(SimulatedWorld world, Map<String, Integer> reached) {
         this.world = world;
@@ -62,8 +63,8 @@ final class PriorityRun {
             pass(world.between(0, 14_000));
         }
         heal();
-        Seat unfit = world.percent(30) ? world.oneOf(seats) : null;
-        expectBestToLead(unfit);
+        unfit = world.percent(30) ? world.oneOf(seats) : null;
+        expectBestToLead();
         if (unfit == null && world.percent(50)) {
             restartBestAgainAndAgain();
         }
@@ -74,7 +75,7 @@ final class PriorityRun {
     }
 
     private void ended(Seat seat, String kind, boolean isCancelled) {
-        if (isCalm && isCancelled) {
+        if (isCalm && isCancelled && !seat.equals(unfit)) { // a full disk ends the session
             world.violation("a run of the job '" + kind + "' on " + seat + " is cancelled without a fault: " + seats);
         }
         count("run of " + kind);
@@ -118,9 +119,9 @@ final class PriorityRun {
         }
     }
 
-    /** @param unfit stays down, or without room on its disk */
-    private void expectBestToLead(@Nullable Seat unfit) {
+    private void expectBestToLead() {
         if (unfit != null) {
+            world.tell(unfit.member.id(), () -> "becomes unfit for good");
             count("unfit member");
             if (world.percent(50)) {
                 unfit.end(world.percent(50));

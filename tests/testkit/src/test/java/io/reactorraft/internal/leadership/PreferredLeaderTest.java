@@ -8,7 +8,6 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
-import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.Standing;
 import java.time.Duration;
@@ -282,7 +281,7 @@ class PreferredLeaderTest {
     @Test
     void aGuardDeclinesOneSuccessorAndPutsAnotherOff() {
         RaftNode<String, Long> leader = begin(0, 2, 1);
-        ((LocalNode<?, ?>) leader).groupMembers().aroundPriorityHandover((heir, handover) -> {
+        leader.aroundPriorityHandover((heir, handover) -> {
             events.add(heir);
             return heir.equals("n2")
                     ? Mono.empty()
