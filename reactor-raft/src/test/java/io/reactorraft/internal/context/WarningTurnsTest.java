@@ -32,7 +32,8 @@ class WarningTurnsTest {
 
     @Test
     void oneGroupOfEachMemberWarnsUntilItHasBeenQuietForATurn() {
-        assertThat(IntStream.range(0, 100).filter(group -> warns("n1", "g" + group, 0))).containsExactly(0);
+        assertThat(IntStream.range(0, 100).filter(group -> warns("n1", "g" + group, 0)))
+                .containsExactly(0);
         assertThat(warns("n2", "g1", 0)).isTrue();
         assertThat(warns("n1", "g0", 1)).isTrue();
 

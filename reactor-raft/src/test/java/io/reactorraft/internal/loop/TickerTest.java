@@ -28,7 +28,12 @@ class TickerTest {
         List<Long> moments = new ArrayList<>();
         for (int millis : List.of(3, 41, 77)) {
             time.advanceTimeTo(Instant.ofEpochMilli(millis));
-            new Ticker(loop, TICK, () -> time.now(TimeUnit.NANOSECONDS), () -> moments.add(time.now(TimeUnit.MILLISECONDS)), true)
+            new Ticker(
+                            loop,
+                            TICK,
+                            () -> time.now(TimeUnit.NANOSECONDS),
+                            () -> moments.add(time.now(TimeUnit.MILLISECONDS)),
+                            true)
                     .await(millis < 50 ? 3 : 2);
         }
         time.advanceTimeBy(Duration.ofSeconds(1));

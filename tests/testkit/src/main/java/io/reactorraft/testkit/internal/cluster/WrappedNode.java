@@ -10,6 +10,7 @@ import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.SnapshotMeta;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
@@ -122,6 +123,11 @@ public abstract class WrappedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
         return node.beforeHandover(drain);
+    }
+
+    @Override
+    public Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
+        return node.aroundPriorityHandover(guard);
     }
 
     @Override
