@@ -67,8 +67,7 @@ public final class VirtualNode {
             NodeSettings.@Nullable Force force,
             RaftMetrics metrics,
             Tracing tracing,
-            int leaderPriority) {
-    }
+            int leaderPriority) {}
 
     /** The state machine of a node that only takes part in elections, as {@link RaftNode#builder(String)} has it. */
     public static StateMachine<Void, Void> electionOnly() {

@@ -106,8 +106,8 @@ public final class VirtualCluster {
 
     private Scheduler applyThread(String id) {
         return applyDelays.containsKey(id)
-                ? Schedulers.fromExecutor(task ->
-                        time.schedule(task, Objects.requireNonNull(applyDelays.get(id)).toNanos(), TimeUnit.NANOSECONDS))
+                ? Schedulers.fromExecutor(task -> time.schedule(
+                        task, Objects.requireNonNull(applyDelays.get(id)).toNanos(), TimeUnit.NANOSECONDS))
                 : time;
     }
 

@@ -135,7 +135,8 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         Mono<Void> idle = Mono.fromRunnable(() -> {})
                 .subscribeOn(instance.threads().apply())
                 .then();
-        return instance.briefly(machines.calls().close(instance.lifecycle()::why).then(idle));
+        return instance.briefly(
+                machines.calls().close(instance.lifecycle()::why).then(idle));
     }
 
     /** Ends the present membership in order, and all streams. Never fails. */
@@ -173,7 +174,9 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
     public void made(Tenure<C, R> of, LocalNode<C, R> member) {
         member.beforeHandover(over ->
                 Flux.fromIterable(drains).flatMap(drain -> drain.apply(over)).then());
-        member.groupMembers().aroundPriorityHandover((heir, handover) -> HandoverDrains.inside(guards, heir, handover, instance.signals()));
+        member.groupMembers()
+                .aroundPriorityHandover(
+                        (heir, handover) -> HandoverDrains.inside(guards, heir, handover, instance.signals()));
         instance.signals().post(() -> members.set(Optional.of(member)));
         member.leadership().subscribe(this::show, instance.lifecycle()::fail);
         member.ready().subscribe(nothing -> {}, endedBefore -> {}, () -> hasCaughtUp(of));

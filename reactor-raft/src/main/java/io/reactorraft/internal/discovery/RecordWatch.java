@@ -95,8 +95,8 @@ final class RecordWatch {
         return status.peers().stream()
                 .filter(peer -> peer.member().id().equals(status.leadership().leaderId()))
                 .map(Peer::succession)
-                .anyMatch(leader ->
-                        leader != null && leader.priority() < instance.settings().leaderPriority());
+                .anyMatch(leader -> leader != null
+                        && leader.priority() < instance.settings().leaderPriority());
     }
 
     private @Nullable String check() {

@@ -48,7 +48,10 @@ public final class HandoverDrains {
 
     /** The handover to this member, inside of these guards, each of which is called on {@code signals}. */
     public static Mono<Void> inside(
-            List<BiFunction<String, Mono<Void>, Mono<Void>>> guards, String heir, Mono<Void> handover, Scheduler signals) {
+            List<BiFunction<String, Mono<Void>, Mono<Void>>> guards,
+            String heir,
+            Mono<Void> handover,
+            Scheduler signals) {
         Mono<Void> outermost = handover;
         for (BiFunction<String, Mono<Void>, Mono<Void>> guard : guards) {
             Mono<Void> inner = outermost;

@@ -58,7 +58,9 @@ public final class LeaderWork {
                     return Flux.error(new RaftException.OutcomeUnknown(
                             "leadership was lost and the work cancelled; what it had begun may have taken effect"));
                 }
-                return seen.leading() ? counted(LeaderWork.<T>begin(work, seen)).materialize() : Flux.error(notLeader(seen));
+                return seen.leading()
+                        ? counted(LeaderWork.<T>begin(work, seen)).materialize()
+                        : Flux.error(notLeader(seen));
             });
             return told.takeUntil(signal -> !signal.isOnNext())
                     .<T>dematerialize()

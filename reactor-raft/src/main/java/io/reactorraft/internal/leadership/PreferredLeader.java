@@ -94,7 +94,10 @@ public final class PreferredLeader {
         } else if (isLost || !isStillDue(core, heir)) {
             end(core, running, false);
         } else if (running.beginsToWaitLong(patienceNanos)) {
-            LOG.info("{} hands leadership to {} for its priority once the running leader work has ended", prefix(), heir);
+            LOG.info(
+                    "{} hands leadership to {} for its priority once the running leader work has ended",
+                    prefix(),
+                    heir);
         }
     }
 
@@ -129,7 +132,8 @@ public final class PreferredLeader {
             pauses.remove(heir);
         }
         attempt = null;
-        running.end(core.role() == RaftRole.LEADER && core.term() == leadership.latest().term());
+        running.end(core.role() == RaftRole.LEADER
+                && core.term() == leadership.latest().term());
     }
 
     private int failures(String id) {

@@ -31,7 +31,12 @@ final class PeerGate implements Transport.Receiver {
     private final SnapshotTransfers transfers;
     private final PeerRequests<?> requests;
 
-    PeerGate(NodeComponents<?, ?> parts, MessageFilter filter, LostLeader lostLeader, HostedMemory memory, PeerRequests<?> requests) {
+    PeerGate(
+            NodeComponents<?, ?> parts,
+            MessageFilter filter,
+            LostLeader lostLeader,
+            HostedMemory memory,
+            PeerRequests<?> requests) {
         this.node = parts.node();
         this.peers = parts.peers();
         this.successors = parts.handover().successors();

@@ -61,7 +61,8 @@ final class PeerView {
                 .map(member -> {
                     String id = member.id();
                     if (id.equals(node.settings().id())) {
-                        Peer.Succession asItIs = succession(node.settings().leaderPriority(), Obstacle.of(health.fitness()));
+                        Peer.Succession asItIs =
+                                succession(node.settings().leaderPriority(), Obstacle.of(health.fitness()));
                         return new Peer(member, true, progress(progress.get(id)), null, null, own, asItIs);
                     }
                     Status.PeerProgress followed = progress.get(id);

@@ -28,9 +28,7 @@ final class Statuses {
 
     /** The same status with a leadership that may be newer. */
     static RaftStatus with(RaftStatus status, Leadership latest) {
-        return latest.equals(status.leadership())
-                ? status
-                : with(status, latest, status.alarms());
+        return latest.equals(status.leadership()) ? status : with(status, latest, status.alarms());
     }
 
     /** The last status of a node that has ended. An alarm of work that hangs lasts as long as that work, and not for ever. */

@@ -120,7 +120,9 @@ record MembersRoutes(Readiness gate) {
 
     private static Answer shown(Replica replica, List<Member> members) {
         return Answer.json(Documents.members(
-                members, replica.node().membership()::dataId, replica.node().status().peers()));
+                members,
+                replica.node().membership()::dataId,
+                replica.node().status().peers()));
     }
 
     private static List<Member> members(JsonNode body) {

@@ -20,7 +20,8 @@ class PrioritiesTest {
         Map<String, Integer> reached = new TreeMap<>();
         Long only = Long.getLong("priority.seed");
         if (only != null) {
-            assertThat(PriorityRun.run(only, reached, System.out::println).violation()).isNull();
+            assertThat(PriorityRun.run(only, reached, System.out::println).violation())
+                    .isNull();
             return;
         }
         int seeds = Campaigns.areFull() ? 400 : Campaigns.share(60, 6);

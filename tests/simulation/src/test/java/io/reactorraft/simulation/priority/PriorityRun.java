@@ -101,7 +101,13 @@ final class PriorityRun {
             case 6 -> seat.disk.hold();
             default -> {
                 String heir = world.oneOf(seats).member.id();
-                seat.process().after(0, () -> seat.node().transferLeadership(heir).onErrorComplete().subscribe());
+                seat.process()
+                        .after(
+                                0,
+                                () -> seat.node()
+                                        .transferLeadership(heir)
+                                        .onErrorComplete()
+                                        .subscribe());
             }
         }
     }
@@ -137,7 +143,10 @@ final class PriorityRun {
         if (leaderOrAny().priority < best) {
             count("handover for a priority");
         }
-        expect("the best leads", RETURN_MILLIS, () -> fit.stream().anyMatch(seat -> seat.leads() && seat.priority == best));
+        expect(
+                "the best leads",
+                RETURN_MILLIS,
+                () -> fit.stream().anyMatch(seat -> seat.leads() && seat.priority == best));
         Seat leader = leaderOrAny();
         long term = leader.term();
         pass(25_000);

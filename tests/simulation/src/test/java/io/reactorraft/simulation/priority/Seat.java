@@ -35,7 +35,13 @@ final class Seat {
     private SimulatedProcess process;
     private RaftNode<Long, Long> node;
 
-    Seat(SimulatedWorld world, Member member, List<Member> members, int priority, RaftConfig config, Consumer<Seat> started) {
+    Seat(
+            SimulatedWorld world,
+            Member member,
+            List<Member> members,
+            int priority,
+            RaftConfig config,
+            Consumer<Seat> started) {
         this.world = world;
         this.member = member;
         this.members = members;
@@ -153,7 +159,8 @@ final class Seat {
         public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
             long millis = world.between(0, world.percent(25) ? SLOW_RESTORE_MILLIS : 10);
             world.tell(member.id(), () -> "restores for " + millis + " ms");
-            return snapshot.doOnNext(bytes -> count = Codec.int64().decode(bytes)).then(after(millis));
+            return snapshot.doOnNext(bytes -> count = Codec.int64().decode(bytes))
+                    .then(after(millis));
         }
     }
 }

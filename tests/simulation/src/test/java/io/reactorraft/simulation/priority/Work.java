@@ -36,8 +36,7 @@ final class Work {
     void begin() {
         Coordination coordination = VirtualCoordination.of(node, seat.process());
         Schedule often = Schedule.fixedDelay(Duration.ofSeconds(2), Duration.ZERO);
-        Job ofTheLeader =
-                Job.of("plain", often).ownedWhile(node.leadership().map(Leadership::leading));
+        Job ofTheLeader = Job.of("plain", often).ownedWhile(node.leadership().map(Leadership::leading));
         for (Job job : new Job[] {ofTheLeader, Job.of("named", often)}) {
             coordination.schedule(job, firing -> run(job.id())).subscribe(event -> {}, this::failed);
         }

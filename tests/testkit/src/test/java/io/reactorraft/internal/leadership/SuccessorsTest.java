@@ -107,7 +107,8 @@ class SuccessorsTest {
         begin();
         letRestore(busy);
 
-        assertOnlyOneElectionLeadsTo(other(busy), () -> Told.of(cluster.node("n1").stop()));
+        assertOnlyOneElectionLeadsTo(
+                other(busy), () -> Told.of(cluster.node("n1").stop()));
     }
 
     @ParameterizedTest
@@ -117,7 +118,8 @@ class SuccessorsTest {
         begin();
         letFallBehind(busy, Duration.ofMillis(350));
 
-        assertOnlyOneElectionLeadsTo(other(busy), () -> Told.of(cluster.node("n1").stop()));
+        assertOnlyOneElectionLeadsTo(
+                other(busy), () -> Told.of(cluster.node("n1").stop()));
     }
 
     @ParameterizedTest

@@ -216,7 +216,8 @@ public final class MemberCommand extends Subcommand implements Runnable {
         StringJoiner line = new StringJoiner(", ", "Leader priorities: ", "\n");
         boolean hasAny = false;
         for (JsonNode each : answer.path("members")) {
-            line.add(each.path("id").asText() + " " + each.path("leaderPriority").asText("unknown"));
+            line.add(
+                    each.path("id").asText() + " " + each.path("leaderPriority").asText("unknown"));
             hasAny |= each.path("leaderPriority").asInt() != 0;
         }
         return hasAny ? line.toString() : "";

@@ -39,15 +39,18 @@ class LayeredDefaultsTest {
     @Test
     void aPriorityComesFromAnyLayerAsPeopleTypeIt() throws IOException {
         assertThat(parse(Map.of(), "").leaderPriority).isZero();
-        assertThat(parse(Map.of(), "", "--leader-priority", "-1").leaderPriority).isEqualTo(-1);
+        assertThat(parse(Map.of(), "", "--leader-priority", "-1").leaderPriority)
+                .isEqualTo(-1);
         assertThat(parse(Map.of(), "", "--leader-priority=+2").leaderPriority).isEqualTo(2);
-        assertThat(parse(Map.of(), "leader-priority: -3 # the small one\n").leaderPriority).isEqualTo(-3);
+        assertThat(parse(Map.of(), "leader-priority: -3 # the small one\n").leaderPriority)
+                .isEqualTo(-3);
         for (String typed : List.of("-10", " -10\r", "\"-10\"", "-010", "\u221210", "\u201310")) {
             assertThat(parse(Map.of("RAFT_LEADER_PRIORITY", typed), "leader-priority: 5\n").leaderPriority)
                     .as(typed)
                     .isEqualTo(-10);
         }
-        assertThat(parse(Map.of("RAFT_LEADER_PRIORITY", ""), "leader-priority: 5\n").leaderPriority).isEqualTo(5);
+        assertThat(parse(Map.of("RAFT_LEADER_PRIORITY", ""), "leader-priority: 5\n").leaderPriority)
+                .isEqualTo(5);
     }
 
     @Test

@@ -81,7 +81,8 @@ class LeaderPriorityTest {
     private RaftNode<?, ?> start(int number, String priority, boolean memory, boolean hasTheJob) {
         String id = "n" + number;
         String first = "127.0.0.1:" + ports.get(0);
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(memory ? WithMemory.class : WithoutMemory.class)
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(
+                        memory ? WithMemory.class : WithoutMemory.class)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
                 .properties(

@@ -41,7 +41,8 @@ public final class Handover {
                         .thenComparingInt(Handover::priority)
                         .thenComparingLong(Handover::match)
                         .reversed())
-                .map(heir -> Mono.defer(() -> node.transferLeadership(heir.member().id())))
+                .map(heir ->
+                        Mono.defer(() -> node.transferLeadership(heir.member().id())))
                 .reduce((first, next) -> first.onErrorResume(RaftException.Rejected.class, refused -> next))
                 .orElse(Mono.empty()));
     }
