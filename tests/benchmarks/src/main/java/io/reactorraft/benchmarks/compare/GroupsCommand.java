@@ -117,7 +117,7 @@ public final class GroupsCommand implements Callable<Integer> {
     private List<String> java() {
         List<String> java = JavaCommand.withFlags();
         java.removeIf(flag -> flag.startsWith("-Xms") || flag.startsWith("-Xmx"));
-        java.addAll(List.of("-Xmx" + heap + "m", "-XX:+ExitOnOutOfMemoryError"));
+        java.addAll(List.of("-Xmx" + heap + "m", "-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr"));
         java.add("-D" + GroupMember.COUNT + "=" + groups);
         java.addAll(flags);
         java.addAll(List.of("-cp", System.getProperty("java.class.path")));
