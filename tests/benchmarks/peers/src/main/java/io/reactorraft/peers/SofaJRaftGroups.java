@@ -47,7 +47,8 @@ public final class SofaJRaftGroups implements GroupMember {
     private static final int ELECTION_MILLIS =
             Integer.getInteger("jraft.electionMillis", 100 * Math.min(100, Math.max(10, GroupMember.count())));
 
-    // The defaults are made for one group. Many groups divide them, or a hundred would take gigabytes and thousands of threads.
+    // The defaults are made for one group. Many groups divide them, or a hundred would take gigabytes and thousands of
+    // threads.
     private static final int MIN_RING_SLOTS = 2048;
     private static final long MIN_WRITE_BUFFER_BYTES = 4 << 20;
     private static final int MIN_RPC_THREADS = 3;

@@ -3,7 +3,6 @@ package io.reactorraft.benchmarks.compare;
 import io.reactorraft.benchmarks.load.GroupMember;
 import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.load.Place;
-import io.reactorraft.benchmarks.load.ResultLine;
 import io.reactorraft.benchmarks.processes.JavaCommand;
 import io.reactorraft.benchmarks.processes.NodeProcess;
 import io.reactorraft.benchmarks.processes.RunScope;
@@ -161,7 +160,8 @@ public final class GroupsCommand implements Callable<Integer> {
 
     private void require(boolean valid, String rule) {
         if (!valid) {
-            throw new CommandLine.ParameterException(Objects.requireNonNull(spec).commandLine(), rule);
+            throw new CommandLine.ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), rule);
         }
     }
 }

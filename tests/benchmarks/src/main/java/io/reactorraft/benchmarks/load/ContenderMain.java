@@ -77,7 +77,8 @@ public final class ContenderMain {
     void obey(String[] words) throws Exception {
         switch (words[0]) {
             case "role" -> answers.println("@role " + (contender.leads() ? "leader" : "other"));
-            case "groups" -> answers.println("@groups " + Objects.requireNonNull(groups).obey(words[1]));
+            case "groups" ->
+                answers.println("@groups " + Objects.requireNonNull(groups).obey(words[1]));
             case "first" -> {
                 Contender.Mutex mutex = ((Contender.Locks) contender).mutex("first-" + place.index());
                 mutex.lock().run();
@@ -94,7 +95,9 @@ public final class ContenderMain {
         Duration settle = window.dividedBy(SETTLE_DIVISOR);
         Runnable onMeasure = () -> answers.println("@measuring");
         if (groups != null) {
-            return driver(groups.writesInTurn()).run(callers, settle, window, onMeasure).encode();
+            return driver(groups.writesInTurn())
+                    .run(callers, settle, window, onMeasure)
+                    .encode();
         }
         if (kind.equals("write") && contender instanceof Contender.Writes system) {
             return driver(() -> system.write(command()))

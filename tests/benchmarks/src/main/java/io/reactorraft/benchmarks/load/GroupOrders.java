@@ -37,21 +37,26 @@ final class GroupOrders {
         switch (word) {
             case "ready" -> member.awaitReady();
             case "stop" -> member.stop();
-            case "spread" ->
-                led().filter(group -> !isPreferred(group)).forEach(member::handOver);
+            case "spread" -> led().filter(group -> !isPreferred(group)).forEach(member::handOver);
             case "leaders" -> {
                 int[] led = led().toArray();
                 return answer.with("led", led.length)
-                        .with("preferred", IntStream.of(led).filter(this::isPreferred).count());
+                        .with(
+                                "preferred",
+                                IntStream.of(led).filter(this::isPreferred).count());
             }
             case "write" ->
-                all(IntStream.range(0, groups).filter(this::isPreferred).mapToObj(this::write).toList());
+                all(IntStream.range(0, groups)
+                        .filter(this::isPreferred)
+                        .mapToObj(this::write)
+                        .toList());
             case "counts" -> {
                 return answer.with(counts());
             }
             case "heap" -> {
                 ManagementFactory.getMemoryMXBean().gc();
-                long used = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+                long used =
+                        ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
                 return answer.with("heapMb", used / (double) (1 << 20), 1);
             }
             default -> throw new BenchmarkException("there is no order 'groups " + word + "'");
