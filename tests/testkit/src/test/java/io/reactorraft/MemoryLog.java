@@ -43,6 +43,8 @@ public final class MemoryLog implements LogStore, LogView {
     private boolean marksRefused;
     private String lacks = "";
     private long held;
+    private long due;
+    private List<Holder> holders = List.of();
     private long evicted;
     private boolean forgetful;
     private boolean neverCloses;
@@ -110,6 +112,15 @@ public final class MemoryLog implements LogStore, LogView {
     /** The group keeps so much of a log that it shares, until all its entries may go. */
     public void holds(long bytes) {
         held = bytes;
+    }
+
+    /** The budget of a shared log needs the entries up to this index to go. */
+    public void asksToCompact(long upTo) {
+        due = upTo;
+    }
+
+    public void isHeldBy(List<Holder> groups) {
+        holders = groups;
     }
 
     /** Not even a mark finds room. */
@@ -217,6 +228,16 @@ public final class MemoryLog implements LogStore, LogView {
     @Override
     public long heldBytes(String groupId) {
         return firstIndex() > lastIndex() ? 0 : held;
+    }
+
+    @Override
+    public long indexToCompact(String groupId) {
+        return firstIndex() > due ? 0 : due;
+    }
+
+    @Override
+    public List<Holder> holders() {
+        return holders;
     }
 
     @Override

@@ -1,0 +1,18 @@
+package io.reactorraft.testkit;
+
+import io.reactorraft.spi.LogStore;
+import io.reactorraft.spi.SnapshotStore;
+
+class InMemoryGroupDeletionTest extends GroupDeletionContract {
+    private final InMemoryDisk disk = new InMemoryDisk();
+
+    @Override
+    protected LogStore logStore() {
+        return new InMemoryLogStore(disk);
+    }
+
+    @Override
+    protected SnapshotStore snapshotStore() {
+        return new InMemorySnapshotStore(disk);
+    }
+}
