@@ -79,7 +79,13 @@ public final class FileSnapshotStore implements SnapshotStore {
      * @param done once the directory is read
      * @param end ends the thread, which closes all files after its last task
      */
-    private record Opened(Path root, SnapshotShelf shelf, FirstStateFiles firsts, Scheduler thread, Mono<Void> done, Mono<Void> end) {}
+    private record Opened(
+            Path root,
+            SnapshotShelf shelf,
+            FirstStateFiles firsts,
+            Scheduler thread,
+            Mono<Void> done,
+            Mono<Void> end) {}
 
     /** A store with {@link SnapshotConfig#defaults}, as {@link java.util.ServiceLoader} makes it; inert until opened. */
     public FileSnapshotStore() {
@@ -131,31 +137,41 @@ public final class FileSnapshotStore implements SnapshotStore {
 
     @Override
     public Mono<SnapshotMetadata> latest(String groupId) {
-        return onceOpen(groupId, store -> run(store.thread, () -> store.shelf.latest(groupId))
-                        .onErrorMap(FileSystemException.class, failed -> unreadable(store.root, failed)))
+        return onceOpen(
+                        groupId,
+                        store -> run(store.thread, () -> store.shelf.latest(groupId))
+                                .onErrorMap(FileSystemException.class, failed -> unreadable(store.root, failed)))
                 .singleOrEmpty();
     }
 
     @Override
     public Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
-        return SavedContent.use(content, buffers -> onceOpen(metadata.getGroupId(), store -> stream(
-                        store,
-                        new Turn(false),
-                        () -> store.shelf.begin(metadata, streams.isEmpty()),
-                        (writer, turn) -> write(store, writer, turn, buffers, store.shelf::add),
-                        writer -> () -> store.shelf.discard(writer)))
-                .singleOrEmpty());
+        return SavedContent.use(
+                content,
+                buffers -> onceOpen(
+                                metadata.getGroupId(),
+                                store -> stream(
+                                        store,
+                                        new Turn(false),
+                                        () -> store.shelf.begin(metadata, streams.isEmpty()),
+                                        (writer, turn) -> write(store, writer, turn, buffers, store.shelf::add),
+                                        writer -> () -> store.shelf.discard(writer)))
+                        .singleOrEmpty());
     }
 
     @Override
     public Mono<Void> saveFirstState(String groupId, String part, Flux<ByteBuffer> content) {
-        return SavedContent.use(content, buffers -> onceOpen(groupId, store -> stream(
-                        store,
-                        new Turn(false),
-                        () -> store.firsts.begin(groupId, part),
-                        (writer, turn) -> write(store, writer, turn, buffers, whole -> {}),
-                        writer -> writer::close))
-                .then());
+        return SavedContent.use(
+                content,
+                buffers -> onceOpen(
+                                groupId,
+                                store -> stream(
+                                        store,
+                                        new Turn(false),
+                                        () -> store.firsts.begin(groupId, part),
+                                        (writer, turn) -> write(store, writer, turn, buffers, whole -> {}),
+                                        writer -> writer::close))
+                        .then());
     }
 
     @Override
@@ -179,20 +195,24 @@ public final class FileSnapshotStore implements SnapshotStore {
 
     @Override
     public Flux<ByteBuffer> load(SnapshotMetadata snapshot) {
-        return onceOpen(snapshot.getGroupId(), store -> read(
-                        store, () -> new SnapshotReader(store.shelf.file(snapshot), config.chunkBytes()))
-                .onErrorResume(
-                        error -> error instanceof SnapshotDamagedException || error instanceof NoSuchFileException,
-                        damage -> cleanUp(store, () -> store.shelf.markDamaged(snapshot))
-                                .then(Mono.error(damage))));
+        return onceOpen(
+                snapshot.getGroupId(),
+                store -> read(store, () -> new SnapshotReader(store.shelf.file(snapshot), config.chunkBytes()))
+                        .onErrorResume(
+                                error -> error instanceof SnapshotDamagedException
+                                        || error instanceof NoSuchFileException,
+                                damage -> cleanUp(store, () -> store.shelf.markDamaged(snapshot))
+                                        .then(Mono.error(damage))));
     }
 
     @Override
     public Mono<Void> delete(String groupId) {
-        return onceOpen(groupId, store -> step(store.thread, () -> {
-                    store.shelf.delete(groupId);
-                    store.firsts.delete(groupId);
-                }))
+        return onceOpen(
+                        groupId,
+                        store -> step(store.thread, () -> {
+                            store.shelf.delete(groupId);
+                            store.firsts.delete(groupId);
+                        }))
                 .then();
     }
 

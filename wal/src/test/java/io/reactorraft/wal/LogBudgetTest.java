@@ -151,7 +151,8 @@ class LogBudgetTest {
 
     @Test
     void aBudgetOfFewSegmentsIsRefused() {
-        assertThatThrownBy(() -> new ChronicleLogStore(CONFIG, LogBudget.of(CONFIG).withDiskBytes(7L * SEGMENT)))
+        assertThatThrownBy(
+                        () -> new ChronicleLogStore(CONFIG, LogBudget.of(CONFIG).withDiskBytes(7L * SEGMENT)))
                 .hasMessageContaining("diskBytes must hold 8 segments");
     }
 
@@ -285,8 +286,9 @@ class LogBudgetTest {
     }
 
     private Mono<Void> snapshot(String group, long bytes) {
-        SnapshotMetadata snapshot =
-                Logs.snapshot(group, last(group)).toBuilder().setSizeBytes(bytes).build();
+        SnapshotMetadata snapshot = Logs.snapshot(group, last(group)).toBuilder()
+                .setSizeBytes(bytes)
+                .build();
         return store.mark(group, snapshot).then(store.compact(group, last(group)));
     }
 

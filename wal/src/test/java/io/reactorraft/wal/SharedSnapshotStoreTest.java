@@ -65,8 +65,8 @@ class SharedSnapshotStoreTest {
 
         StepVerifier.create(store.load(large), 1)
                 .expectNextCount(1)
-                .then(() -> assertThat(store.load(other).count().block(Logs.SOON))
-                        .isEqualTo(1))
+                .then(() ->
+                        assertThat(store.load(other).count().block(Logs.SOON)).isEqualTo(1))
                 .thenRequest(Long.MAX_VALUE)
                 .expectNextCount(29)
                 .expectComplete()

@@ -108,7 +108,8 @@ public final class InMemoryLogStore implements LogStore {
         return Mono.defer(() -> {
                     Path open = directory();
                     if (groupsByNode.containsValue(groupId)) {
-                        throw new IllegalStateException("group " + groupId + " has a running node: stop the node first");
+                        throw new IllegalStateException(
+                                "group " + groupId + " has a running node: stop the node first");
                     }
                     return disk.write(() -> disk.delete(open, this, groupId));
                 })
@@ -125,7 +126,8 @@ public final class InMemoryLogStore implements LogStore {
     }
 
     private static String deleted(String groupId) {
-        return "group " + groupId + " was deleted from this log; use another group id, or call LogStore.reuse once every"
+        return "group " + groupId
+                + " was deleted from this log; use another group id, or call LogStore.reuse once every"
                 + " member has deleted the group";
     }
 

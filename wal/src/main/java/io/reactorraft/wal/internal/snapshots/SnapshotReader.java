@@ -40,7 +40,8 @@ public final class SnapshotReader implements AutoCloseable {
         this.channel = FileChannel.open(file, StandardOpenOption.READ);
         try {
             this.size = channel.size();
-            this.input = new BufferedInputStream(Channels.newInputStream(channel), (int) Math.min(chunkBytes, size + 1));
+            this.input =
+                    new BufferedInputStream(Channels.newInputStream(channel), (int) Math.min(chunkBytes, size + 1));
             this.head = readHead();
             this.begin = offset;
         } catch (IOException | RuntimeException failed) {

@@ -238,8 +238,9 @@ public final class SnapshotShelf {
      */
     public long keepTwo(SnapshotMetadata mark) throws IOException {
         unmarked.remove(mark.getSnapshotId());
-        List<SnapshotMetadata> gone =
-                held(mark.getGroupId()).stream().filter(each -> !Files.exists(file(each))).toList();
+        List<SnapshotMetadata> gone = held(mark.getGroupId()).stream()
+                .filter(each -> !Files.exists(file(each)))
+                .toList();
         gone.forEach(this::forget);
         if (gone.stream().anyMatch(each -> each.getSnapshotId().equals(mark.getSnapshotId()))) {
             throw new NoSuchFileException(file(mark).toString());
