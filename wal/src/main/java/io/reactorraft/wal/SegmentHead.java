@@ -58,7 +58,7 @@ record SegmentHead(Segment segment, SegmentStart start) {
                     reader.refuse("the head ends where that of an earlier segment in this file goes on");
                     return null;
                 }
-                GroupStart.parseFrom(reader.payload()); // only to see that it can be decoded
+                GroupStart unused = GroupStart.parseFrom(reader.payload()); // a whole head can be decoded
             }
             return new SegmentHead(segment, start);
         } catch (InvalidProtocolBufferException e) {

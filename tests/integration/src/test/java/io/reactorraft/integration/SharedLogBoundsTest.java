@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.Applied;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
@@ -132,6 +133,7 @@ class SharedLogBoundsTest {
     /** A command whose outcome is unknown is sent again, too: only its bytes matter. */
     private static Mono<Long> write(RaftNode<byte[], Long> node, int bytes) {
         return Mono.defer(() -> node.propose(new byte[bytes]))
+                .map(Applied::result)
                 .retryWhen(Retry.fixedDelay(300, Duration.ofMillis(200)).filter(RaftException.class::isInstance));
     }
 
