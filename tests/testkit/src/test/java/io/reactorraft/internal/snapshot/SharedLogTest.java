@@ -1,5 +1,6 @@
 package io.reactorraft.internal.snapshot;
 
+import static io.reactorraft.ClusterSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Alarm;
@@ -9,6 +10,7 @@ import io.reactorraft.spi.LogStore.Holder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a node does for a log that it shares with other groups. */
@@ -17,6 +19,11 @@ class SharedLogTest {
 
     private final VirtualCluster cluster = new VirtualCluster(79, 1).started();
     private final MemoryLog log = cluster.log("n1");
+
+    @BeforeEach
+    void writeALittle() {
+        write(cluster, "n1", 0, 3);
+    }
 
     @Test
     void anIdleNodeLetsGoOfWhatTheBudgetAsksForAndKeepsTheRest() {
