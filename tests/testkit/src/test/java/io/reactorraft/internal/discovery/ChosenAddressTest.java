@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
 class ChosenAddressTest {
+    private static final Duration SOON = Duration.ofMinutes(1);
 
     @Test
     void takesTheHostAtWhichTheNodeListens() {
@@ -30,7 +32,7 @@ class ChosenAddressTest {
 
     @Test
     void leavesATakenPortUnlessThatPortIsSet() throws IOException {
-        URI first = URI.create("tcp://" + ChosenAddress.towards("", null, 0).block());
+        URI first = URI.create("tcp://" + ChosenAddress.towards("", null, 0).block(SOON));
         try (ServerSocket taken = new ServerSocket(first.getPort(), 1, InetAddress.getByName(first.getHost()))) {
             StepVerifier.create(ChosenAddress.towards("", null, 0))
                     .expectNextMatches(next -> !next.equals(first.getAuthority()))
@@ -44,7 +46,7 @@ class ChosenAddressTest {
     @Test
     void takesAFreePortForPortZeroAndListensThere() {
         String address =
-                String.valueOf(ChosenAddress.towards("", "127.0.0.1:0", 7005).block());
+                String.valueOf(ChosenAddress.towards("", "127.0.0.1:0", 7005).block(SOON));
         assertThat(address).matches("127\\.0\\.0\\.1:[1-9]\\d+").doesNotEndWith(":7005");
         assertThat(ChosenAddress.listener("127.0.0.1:0", address)).isEqualTo(address);
         assertThat(ChosenAddress.listener("0.0.0.0:0", "10.0.0.1:40123")).isEqualTo("0.0.0.0:40123");
@@ -54,7 +56,7 @@ class ChosenAddressTest {
     @Test
     void saysSoIfAStoreOnLoopbackLeadsToAnOuterAddress() {
         Mono<String> chosen = ChosenAddress.towards("localhost", null, 7005);
-        String address = String.valueOf(chosen.block());
+        String address = String.valueOf(chosen.block(SOON));
         assumeFalse(address.startsWith("127."), "this machine has no outer address");
 
         assertThat(LogLines.of(ChosenAddress.class, chosen::block))
