@@ -4,6 +4,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.WarningTurns;
 import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.PeerVerdict;
@@ -56,6 +57,7 @@ import reactor.core.scheduler.Scheduler;
 public final class FirstMembers {
     private static final Logger LOG = LoggerFactory.getLogger(FirstMembers.class);
 
+    private static final WarningTurns WARNINGS = new WarningTurns();
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final NodeContext node;
@@ -68,6 +70,7 @@ public final class FirstMembers {
     private final long patientRounds;
     private volatile boolean isCalledByItsGroup;
     private long rounds;
+    private String warned = "";
     private volatile List<Alarm> alarms = List.of();
 
     public FirstMembers(NodeContext node, NodeRecovery start, Consumer<Member> met) {
@@ -364,7 +367,8 @@ public final class FirstMembers {
         String message = "has found no group yet, and none is founded before all first members have answered."
                 + " It waits for " + String.join("; ", reasons);
         List<Alarm> now = List.of(new Alarm(Alarm.Kind.NOT_FOUNDED, message));
-        if (!now.equals(alarms)) {
+        if (!message.equals(warned) && WARNINGS.take(settings, node.nanoTime())) {
+            warned = message;
             LOG.warn("{} {}", settings.logPrefix(), message);
         }
         alarms = now;
