@@ -14,6 +14,13 @@ import reactor.core.publisher.Mono;
  * <p>The state machine must be deterministic: it has no clock ({@link Committed#time} is given), no randomness, and nothing
  * that differs between nodes.
  *
+ * <p>It may keep its state in files. Each start then brings it to a known state by {@link #restore}: the latest snapshot, or else what
+ * {@link #snapshot} emitted at the data directory's first start. So <b>with a new data directory it must hold the same state as on every
+ * other new member</b>: delete its files together with the directory. With a {@link Discovery}, each start has a new directory. A directory
+ * of release 0.5 has no known state before its first snapshot, and applies its log to whatever the state machine holds.
+ *
+ * <p>No call begins once {@link RaftNode#stop} has completed.
+ *
  * @param <C> commands
  * @param <R> results
  */
@@ -65,7 +72,7 @@ public interface StateMachine<C, R> {
 
     /**
      * Captures the whole state, before it returns. The Flux is subscribed to in the background while {@link #apply}
-     * goes on.
+     * goes on. It is also called at a start without a snapshot, before any other call changes the state.
      *
      * <p>Buffers of 16 to 256 KiB are best. Each is copied as it arrives, and a copy that takes half a region of G1 or more
      * makes the collector start over and over. The snapshot fails if a buffer has more than 16 MiB.
@@ -85,7 +92,7 @@ public interface StateMachine<C, R> {
     }
 
     /**
-     * Replaces the whole state by a snapshot. Buffers arrive as {@link #snapshot} emitted them.
+     * Replaces the whole state by a snapshot. Buffers arrive as {@link #snapshot} emitted them, so none arrives if it emitted none.
      *
      * <p>The Mono completes after the snapshot was read to its end; else the node fails. Buffers arrive on the apply thread.
      * Only if this method blocks that thread to wait for them, another one brings them.

@@ -50,7 +50,10 @@ public final class StartRefusedException extends RuntimeException {
         CERTIFICATE,
         /** The group does not let this member in as things stand: once that has changed there, a start succeeds. */
         NOT_LET_IN,
-        /** The state machine object serves another node of the group, or holds the state of one that has ended: pass a new one. */
+        /**
+         * The state machine object serves another node of the group, or holds the state of one that has ended: pass a new one. Or its
+         * {@code restore} has failed on the state of the directory's first start.
+         */
         STATE_MACHINE
     }
 }

@@ -19,6 +19,8 @@ public final class MemorySnapshots implements SnapshotStore {
     private Mono<Void> opening = Mono.empty();
     private Mono<Void> finding = Mono.empty();
     private Mono<Void> saving = Mono.empty();
+    private Mono<Void> savingFirstState = Mono.empty();
+    private Mono<Void> loadingFirstState = Mono.empty();
     private boolean loadsStuck;
     private boolean savesFirstState;
     private boolean awaitsFirstState;
@@ -49,6 +51,16 @@ public final class MemorySnapshots implements SnapshotStore {
     /** What every later save waits for, or fails with. */
     public void savesAfter(Mono<Void> first) {
         saving = first;
+    }
+
+    /** What saving a first state waits for, or fails with. */
+    public void savesFirstStateAfter(Mono<Void> first) {
+        savingFirstState = first;
+    }
+
+    /** What reading a first state ends with. */
+    public void endsFirstStateWith(Mono<Void> last) {
+        loadingFirstState = last;
     }
 
     /** Whoever loads gets the first buffer and waits for the rest. */
@@ -113,6 +125,16 @@ public final class MemorySnapshots implements SnapshotStore {
                     .then(store.save(metadata, content))
                     .doOnNext(saved::add);
         });
+    }
+
+    @Override
+    public Mono<Void> saveFirstState(String groupId, String part, Flux<ByteBuffer> content) {
+        return Mono.defer(() -> savingFirstState.then(store.saveFirstState(groupId, part, content)));
+    }
+
+    @Override
+    public Mono<Flux<ByteBuffer>> firstState(String groupId, String part) {
+        return store.firstState(groupId, part).map(saved -> saved.concatWith(loadingFirstState.cast(ByteBuffer.class)));
     }
 
     @Override

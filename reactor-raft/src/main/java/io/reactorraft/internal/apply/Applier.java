@@ -62,6 +62,7 @@ public final class Applier<C, R> {
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
     private final ApplierStages stages;
     private final Restoration restoration;
+    private final FirstStates firstStates;
     private final Rewind rewind;
     private final Skipping skipping;
     private @Nullable ApplyListener listener; // set before the first entry comes
@@ -76,6 +77,7 @@ public final class Applier<C, R> {
         this.rewind = new Rewind(node, state);
         this.application = new EntryApplication<>(state, appended);
         this.queue = new SerialQueue(node.threads().apply(), node.lifecycle()::fail);
+        this.firstStates = new FirstStates(node, machines, queue);
         this.stages = new ApplierStages(queue, this::fail);
         this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
         this.restoration = new Restoration(node, state, queue, this::restored, this::fail);
@@ -131,9 +133,10 @@ public final class Applier<C, R> {
         return skipping.wayBack();
     }
 
-    /** What keeps entries from being skipped. Any thread. */
+    /** What keeps entries from being skipped, or a restart from beginning with a known state. Any thread. */
     public List<Alarm> alarms() {
-        return rewind.alarms();
+        List<Alarm> ofRewind = rewind.alarms();
+        return ofRewind.isEmpty() ? firstStates.alarms() : ofRewind;
     }
 
     /** Why this node takes no commands and answers no reads; null if it does. Any thread. */
@@ -330,6 +333,11 @@ public final class Applier<C, R> {
         queue.post(task);
     }
 
+    /** See {@link FirstStates#establish}. */
+    public Mono<Void> establishFirstStates(SnapshotMetadata snapshot) {
+        return firstStates.establish(snapshot);
+    }
+
     /** Brings the state to a snapshot, before the loop begins. */
     public Mono<Void> recover(SnapshotMetadata snapshot) {
         restoresSince = node.nanoTime();
@@ -467,6 +475,11 @@ public final class Applier<C, R> {
     public Mono<Void> cutOff(RaftException why) {
         cutOff = why;
         return Mono.create(idle -> queue.post(idle::success));
+    }
+
+    /** Where the apply thread is now, as a stack trace. Any thread. */
+    public String whereabouts() {
+        return watchdog.stack();
     }
 
     /**

@@ -2,12 +2,14 @@ package io.reactorraft.internal.apply;
 
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.KeptState;
+import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.Metric;
 import java.nio.ByteBuffer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,6 +18,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Loads snapshots in place of the state, one at a time; of those that come meanwhile, the newest.
@@ -101,21 +104,34 @@ public final class Restoration {
     /** Replaces the state by this content. Completes on the apply thread. */
     public static Mono<Void> load(
             ReplicatedState state, SnapshotMetadata snapshot, Flux<ByteBuffer> content, SerialQueue applyThread) {
+        return deliver(
+                        state.machines(),
+                        content,
+                        applyThread,
+                        (delivered, thread) -> state.restore(snapshot, delivered, thread))
+                .doOnSuccess(
+                        done -> state.machines().all().flatMap(PartState::kept).forEach(KeptState::keepIfDue));
+    }
+
+    /** Runs {@code restore} on the apply thread, and gives it the content there. Completes on the apply thread. */
+    static Mono<Void> deliver(
+            Machines<?, ?> machines,
+            Flux<ByteBuffer> content,
+            SerialQueue applyThread,
+            BiFunction<Flux<ByteBuffer>, Scheduler, Mono<Void>> restore) {
+        Consumer<ByteBuffer> beforeEach = buffer -> {
+            machines.calls().check();
+            applyThread.progressed();
+        };
         return Mono.using(
                         () -> new SnapshotDelivery(applyThread),
-                        delivery -> state.restore(
-                                        snapshot,
+                        delivery -> restore.apply(
                                         content.publishOn(delivery, BUFFERS_AHEAD)
-                                                .doOnNext(buffer -> {
-                                                    state.machines().calls().check();
-                                                    applyThread.progressed();
-                                                }),
+                                                .doOnNext(beforeEach),
                                         delivery)
                                 .subscribeOn(delivery),
                         SnapshotDelivery::dispose)
-                .publishOn(applyThread)
-                .doOnSuccess(
-                        done -> state.machines().all().flatMap(PartState::kept).forEach(KeptState::keepIfDue));
+                .publishOn(applyThread);
     }
 
     private void warnOfLater(String machine, int writer, int known) {

@@ -76,6 +76,7 @@ public final class NodeRecovery {
         return services.transport()
                 .probe(settings.listen())
                 .then(Mono.defer(() -> services.log().open(settings.dataDir(), settings.clusterId(), settings.id())))
+                .delayUntil(owner -> awaitEarlierWrites())
                 .flatMap(owner -> services.snapshots()
                         .open(settings.dataDir(), owner, services.log())
                         .then(Mono.defer(() -> generation(owner)))
@@ -89,6 +90,18 @@ public final class NodeRecovery {
                     isRestored = isAsRestored();
                 })
                 .then();
+    }
+
+    /**
+     * A shared log may still hold writes of this group's last node, if the disk stalled during its stop. Appends complete in order, so an
+     * empty one waits for them. If the log refuses it, the first real write says why.
+     */
+    private Mono<Void> awaitEarlierWrites() {
+        return services.ownsLog() || settings.isSelfManaged()
+                ? Mono.empty()
+                : services.log()
+                        .append(settings.groupId(), HardState.getDefaultInstance(), List.of())
+                        .onErrorComplete();
     }
 
     /** Whether this is a first member that has yet to find its group. */

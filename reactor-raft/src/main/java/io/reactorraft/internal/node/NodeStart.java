@@ -15,6 +15,7 @@ import reactor.core.publisher.Mono;
  *
  * <pre>
  *   {@link NodeRecovery}: open the log, bind the port
+ *      ▶ {@code FirstStates}: bring each state machine to a known state, or save the state that it begins with
  *      ▶ {@link FirstMembers}: find the group, if this is one of its first members and has never been in it
  *      ▶ {@code SnapshotTaker.recover}: bring the state to the newest snapshot
  *      ▶ {@link LoopStart}: begin the loop
@@ -49,7 +50,9 @@ final class NodeStart<C, R> implements Disposable {
         attached.update(node.services().log().attach(node.groupId()));
         running.add(ticker);
         ticker.begin();
-        return recovery.open().then(Mono.defer(() -> recovery.isToFindItsGroup() ? findGroup() : restoreAndBegin()));
+        return recovery.open()
+                .then(Mono.defer(() -> parts.applier().establishFirstStates(recovery.snapshot())))
+                .then(Mono.defer(() -> recovery.isToFindItsGroup() ? findGroup() : restoreAndBegin()));
     }
 
     private Mono<Void> findGroup() {

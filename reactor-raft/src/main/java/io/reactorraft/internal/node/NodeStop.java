@@ -81,14 +81,19 @@ final class NodeStop {
 
     private Mono<Void> endCalls(long begun, Mono<Void> ended) {
         Lifecycle lifecycle = node.lifecycle();
-        Mono<Void> applied = parts.applier().cutOff(lifecycle.why());
+        Mono<Void> applied = parts.applier().cutOff(lifecycle.why()).cache();
         // The state machines of a self-managing group go on to the next membership.
         Mono<Void> read = node.settings().isSelfManaged()
                 ? Mono.empty()
                 : parts.applier().machines().calls().close(lifecycle::why);
         Duration patience = patience(begun, 1, 0);
+        Runnable showCall = () -> LOG.warn(
+                "{} stops while this call runs: {}",
+                node.settings().logPrefix(),
+                parts.applier().whereabouts());
         return Mono.when(
                 ended.timeout(patience, node.threads().timers()).onErrorComplete(), // a late loop tells those who wait
+                applied.timeout(patience, Mono.fromRunnable(showCall), node.threads().timers()),
                 orLeaveBehind(
                         Mono.when(applied, read),
                         patience,

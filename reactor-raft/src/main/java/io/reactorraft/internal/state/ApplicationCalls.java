@@ -71,7 +71,7 @@ public final class ApplicationCalls {
     Flux<ByteBuffer> guard(Flux<ByteBuffer> snapshot) {
         CapturedFlux captured = new CapturedFlux(snapshot, this);
         unread.add(captured);
-        return captured.takeUntilOther(closing.asMono());
+        return captured.takeUntilOther(closing.asMono()).concatWith(Mono.fromRunnable(this::check));
     }
 
     void subscribed(CapturedFlux captured) {
@@ -107,7 +107,7 @@ public final class ApplicationCalls {
         refusal = why;
         RaftSchedulers.offTimers().schedule(() -> {
             try {
-                closing.tryEmitError(why.get());
+                closing.tryEmitEmpty();
                 takeUnread().forEach(CapturedFlux::giveUp);
             } finally {
                 leave();

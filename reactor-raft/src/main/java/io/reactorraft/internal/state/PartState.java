@@ -1,6 +1,7 @@
 package io.reactorraft.internal.state;
 
 import io.reactorraft.StateMachine;
+import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.NewerRulesException;
@@ -58,7 +59,7 @@ public final class PartState {
     }
 
     /** False for the application of a node that was built without a state machine. */
-    boolean isPresent() {
+    public boolean isPresent() {
         return !(machine.state() instanceof ElectionOnly);
     }
 
@@ -124,6 +125,44 @@ public final class PartState {
     Mono<Void> restoreFirstState() {
         hasCommands = false;
         return isUsed && isPresent() ? first.restore(description()) : Mono.empty();
+    }
+
+    /** Whether the state machine was given anything by this node. */
+    public boolean isUsed() {
+        return isUsed;
+    }
+
+    /**
+     * Whether loading this snapshot replaces whatever the state machine holds. The snapshot may be from before the group had the state
+     * machine. And it may be empty without the state machine having written it, so that {@code restore} need not change anything.
+     */
+    public Mono<Boolean> isReplacedBy(SnapshotMetadata snapshot, Flux<ByteBuffer> content) {
+        GroupState group = snapshot.getGroup();
+        boolean lacksPart = !isApplications()
+                && group.getPartsList().stream()
+                        .noneMatch(part -> part.getName().equals(name()));
+        if (snapshot.getIndex() == 0 || lacksPart) {
+            return Mono.just(false);
+        }
+        boolean mayBeFounding = snapshot.getIndex() <= Genesis.INDEX + 1;
+        if (!mayBeFounding && !SnapshotShare.dependsOnContent(group, this)) {
+            return Mono.just(true);
+        }
+        return (isApplications()
+                        ? SnapshotContent.ofApplication(content, group)
+                        : SnapshotContent.ofPart(content, group, name()))
+                .hasState();
+    }
+
+    /** Captures the state in the format of the first rules, which every version of the program reads. */
+    public Flux<ByteBuffer> captureFirstState() {
+        return capture(RuntimeState.FIRST_RULES);
+    }
+
+    /** Restores what {@link #captureFirstState} has emitted in an earlier run. The state machine then counts as new. */
+    public Mono<Void> restoreFirstState(Flux<ByteBuffer> saved) {
+        SnapshotContent content = SnapshotContent.ofApplication(saved, GroupState.getDefaultInstance());
+        return state().restore(content.ofStateMachine()).then(content.wasRead()).then();
     }
 
     /** A command is about to be applied. */
@@ -206,7 +245,8 @@ public final class PartState {
                         error -> NewerRulesException.unreadable(description(), share.writer(), knownVersion, error));
     }
 
-    private String description() {
+    /** Names the state machine in a message. */
+    public String description() {
         return isApplications() ? "the state machine" : "the part '" + name() + "'";
     }
 }

@@ -1,0 +1,197 @@
+package io.reactorraft.internal.apply;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.state.PartState;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.LogStore;
+import io.reactorraft.spi.SnapshotStore;
+import io.reactorraft.spi.StartRefusedException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Brings each state machine to a known state at a start, unless the snapshot does that. A state machine with files of its own still holds
+ * what the last run has applied, and would apply those commands twice.
+ *
+ * <p>The known state is the <em>first state</em>: what the state machine held at the first start at which the directory had nothing for
+ * it. It is durable before the node takes any entry, so a crash leaves either a first state or no command. A later start restores it,
+ * unless the state machine holds that state anyway, as a new object without files does.
+ *
+ * <p>A directory with commands and without a first state starts with whatever the state machine holds. Release 0.5 saved none, and a
+ * state machine may be unable to take a snapshot.
+ *
+ * <p><b>Threads.</b> Any. State machines are called on the apply thread.
+ */
+final class FirstStates {
+    private static final Logger LOG = LoggerFactory.getLogger(FirstStates.class);
+
+    private final NodeContext node;
+    private final Machines<?, ?> machines;
+    private final SerialQueue applyThread;
+    private final LogStore log;
+    private final SnapshotStore store;
+    private final List<Unsaved> unsaved = new CopyOnWriteArrayList<>();
+
+    /** A first state that could not be saved while the log had its mark at this index. */
+    private record Unsaved(PartState part, long markIndex, String message) {}
+
+    FirstStates(NodeContext node, Machines<?, ?> machines, SerialQueue applyThread) {
+        this.node = node;
+        this.machines = machines;
+        this.applyThread = applyThread;
+        this.log = node.services().log();
+        this.store = node.services().snapshots();
+    }
+
+    /** Comes before the snapshot is loaded, and before anything is written to the log. The default instance stands for no snapshot. */
+    Mono<Void> establish(SnapshotMetadata snapshot) {
+        if (node.settings().isSelfManaged()) { // its directory is never opened again, and each member begins with a snapshot
+            return Mono.empty();
+        }
+        if (lastIndex() == 0 && log.hardState(node.groupId()).getCommit() > 0) { // the log is lost: the start is refused
+            return Mono.empty();
+        }
+        Flux<ByteBuffer> content = Flux.defer(() -> store.load(snapshot));
+        return Flux.fromStream(machines::all)
+                .filter(PartState::isPresent)
+                .filterWhen(part -> part.isReplacedBy(snapshot, content).map(replaced -> !replaced), 1)
+                .concatMap(part -> lastIndex() == 0 ? save(part) : restoreOrSave(part, snapshot.getIndex()))
+                .then();
+    }
+
+    private long lastIndex() {
+        return log.view(node.groupId()).lastIndex();
+    }
+
+    private Mono<Void> restoreOrSave(PartState part, long snapshotIndex) {
+        return store.firstState(node.groupId(), part.name())
+                .onErrorMap(error -> !(error instanceof StartRefusedException), error -> unreadable(part, error))
+                .map(first -> holds(part, first).flatMap(same -> same ? Mono.<Void>empty() : restore(part, first)))
+                .defaultIfEmpty(Mono.defer(() -> saveIfUntouched(part, snapshotIndex + 1)))
+                .flatMap(step -> step);
+    }
+
+    /** A part that was added later, or the first state machine of a group that only elected leaders, has no command in the log. */
+    private Mono<Void> saveIfUntouched(PartState part, long from) {
+        return read(from)
+                .expand(entries -> read(entries.get(entries.size() - 1).getIndex() + 1))
+                .any(entries -> entries.stream().anyMatch(entry -> isCommandOf(part, entry)))
+                .flatMap(isTouched -> isTouched ? Mono.fromRunnable(() -> sayItLacksOne(part)) : save(part));
+    }
+
+    private Mono<List<Entry>> read(long from) {
+        return from > lastIndex()
+                ? Mono.empty()
+                : CommittedEntries.read(node, from, lastIndex()).filter(entries -> !entries.isEmpty());
+    }
+
+    private static boolean isCommandOf(PartState part, Entry entry) {
+        return EntryApplication.isCommand(entry)
+                && EntryApplication.payloadOf(entry).getPart().equals(part.name());
+    }
+
+    private void sayItLacksOne(PartState part) {
+        LOG.info(
+                "{} has neither a snapshot nor a first state of {}, and applies the log to whatever that holds",
+                node.settings().logPrefix(),
+                part.description());
+    }
+
+    /** Captures the state for each subscriber. A snapshot that stands still must not hold up the start for ever. */
+    private Flux<ByteBuffer> capture(PartState part) {
+        Mono<Flux<ByteBuffer>> captured = Mono.create(sink -> applyThread.post(() -> {
+            try {
+                sink.success(part.captureFirstState());
+            } catch (Throwable failed) {
+                sink.error(new IllegalStateException("snapshot() threw " + failed, failed));
+            }
+        }));
+        return captured.flatMapMany(buffers -> buffers)
+                .timeout(node.config().slowApply(), node.threads().timers());
+    }
+
+    /** A new directory that cannot be written is refused. Otherwise the node starts, since most state machines need no first state. */
+    private Mono<Void> save(PartState part) {
+        AtomicBoolean machineFailed = new AtomicBoolean();
+        Flux<ByteBuffer> content = capture(part).doOnError(error -> machineFailed.set(true));
+        return store.saveFirstState(node.groupId(), part.name(), content).onErrorResume(error -> {
+            Throwable cause = Exceptions.unwrap(error);
+            String failure = "could not save the first state of " + part.description();
+            if (!machineFailed.get() && cause instanceof IOException && lastIndex() == 0) {
+                return Mono.error(new StartRefusedException(
+                        StartRefusedException.Kind.UNWRITABLE,
+                        "the node " + failure + " in " + node.settings().dataDir() + ": " + cause,
+                        cause));
+            }
+            String message = failure + ". If it keeps its state on disk, a restart before its first snapshot applies"
+                    + " commands twice. Call snapshot() on this member. The cause: " + cause;
+            unsaved.add(new Unsaved(part, log.snapshotMark(node.groupId()).getIndex(), message));
+            LOG.warn("{} {}", node.settings().logPrefix(), message);
+            return Mono.empty();
+        });
+    }
+
+    /** False, too, if either state cannot be read. The comparison ends at the first difference. */
+    private Mono<Boolean> holds(PartState part, Flux<ByteBuffer> first) {
+        return Mono.sequenceEqual(withEnd(first), withEnd(capture(part).subscribeOn(applyThread)), Optional::equals, 1)
+                .onErrorReturn(false);
+    }
+
+    /** Reactor's comparison waits for ever if one stream ends before the other. So the end is a value, too. */
+    private static Flux<Optional<ByteBuffer>> withEnd(Flux<ByteBuffer> buffers) {
+        return buffers.map(Optional::of).concatWith(Mono.just(Optional.empty()));
+    }
+
+    private Mono<Void> restore(PartState part, Flux<ByteBuffer> first) {
+        LOG.info("{} brings {} back to its first state", node.settings().logPrefix(), part.description());
+        AtomicBoolean fileFailed = new AtomicBoolean();
+        return Restoration.deliver(
+                        machines,
+                        first.doOnError(error -> fileFailed.set(true)),
+                        applyThread,
+                        (content, thread) -> Mono.defer(() -> part.restoreFirstState(content)))
+                .onErrorMap(error -> fileFailed.get() ? unreadable(part, error) : unrestored(part, error));
+    }
+
+    private StartRefusedException unreadable(PartState part, Throwable error) {
+        return new StartRefusedException(
+                StartRefusedException.Kind.DAMAGED,
+                "the first state of " + part.description() + " cannot be read: " + error + ". Replace this member. If "
+                        + part.description() + " begins each start without any state, deleting that file is enough",
+                error);
+    }
+
+    private StartRefusedException unrestored(PartState part, Throwable error) {
+        return new StartRefusedException(
+                StartRefusedException.Kind.STATE_MACHINE,
+                part.description() + " does not hold the state that it held at the first start in "
+                        + node.settings().dataDir() + ", and restore() has failed to bring that state back: " + error,
+                error);
+    }
+
+    /** Says which state machine has been given commands that a restart might apply again. */
+    List<Alarm> alarms() {
+        if (unsaved.isEmpty()) {
+            return List.of();
+        }
+        long markIndex = log.snapshotMark(node.groupId()).getIndex();
+        return unsaved.stream()
+                .filter(each -> each.part.isUsed() && each.markIndex == markIndex)
+                .limit(1)
+                .map(each -> new Alarm(Alarm.Kind.SNAPSHOTS_FAIL, each.message))
+                .toList();
+    }
+}
