@@ -212,6 +212,7 @@ class FirstStatesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aPartThatWasAddedLaterHasAFirstStateOfItsOwn(boolean afterSnapshot) {
+        cluster.network.askPeers();
         List<String> written = startAndWrite();
         if (afterSnapshot) {
             ALL.forEach(

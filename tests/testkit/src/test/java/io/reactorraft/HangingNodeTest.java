@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -127,16 +128,20 @@ class HangingNodeTest {
         awaitSlowApply(querying.node);
         stopsInTime(querying.node);
 
+        AtomicBoolean hasStarted = new AtomicBoolean(); // the start takes a snapshot, too
         RealNode<String, Long> saving = new RealNode<>(
                 new VirtualCluster.Journal("n1") {
                     @Override
                     public Flux<ByteBuffer> snapshot() {
-                        hangOn(hang);
+                        if (hasStarted.get()) {
+                            hangOn(hang);
+                        }
                         return super.snapshot();
                     }
                 },
                 RealNode.quick().withSlowApply(Duration.ofMillis(50)));
         start(saving.node);
+        hasStarted.set(true);
         saving.node.snapshot().subscribe(each -> {}, error -> {});
         awaitSlowApply(saving.node);
         stopsInTime(saving.node);

@@ -5,6 +5,7 @@ import io.reactorraft.Applied;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.PendingProposal;
+import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.proto.Payload;
@@ -60,13 +61,18 @@ public final class Proposer<C, R> {
         return Mono.create(sink -> {
             Payload draft;
             try {
-                draft = draft(command);
+                draft = hasEnded() ? machine.draft(ByteString.EMPTY) : draft(command);
             } catch (RuntimeException unwritable) {
                 node.signals().post(() -> sink.error(unwritable));
                 return;
             }
             submit(draft, sink);
         });
+    }
+
+    /** A node that has ended calls no codec. It refuses and traces a proposal as ever, whatever that holds. */
+    private boolean hasEnded() {
+        return node.lifecycle().state() == Lifecycle.State.CLOSED;
     }
 
     /** Has the group pass over the entry at which its appliers halted. */

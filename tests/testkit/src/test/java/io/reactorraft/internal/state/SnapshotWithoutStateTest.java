@@ -115,6 +115,7 @@ class SnapshotWithoutStateTest {
                 .start());
         cluster.pass(Duration.ofSeconds(1));
         assertThat(restored.currentSubscriberCount()).isOne();
+        captures.set(0); // the start has saved the first state
 
         AtomicInteger byTheCompleter = new AtomicInteger(-1);
         cluster.time.schedule(() -> {
