@@ -24,8 +24,8 @@ import reactor.core.publisher.Sinks;
  * <p>The state machines may finish their work while the loop stops. After that no call to them begins, and the stop waits for the running
  * call while it closes the rest. These last steps may use the grace that earlier steps have left.
  *
- * <p>A step that hangs is left behind, with a warning and an alarm. Nothing here waits on the loop, the apply thread or the signal worker: any of them may be what
- * hangs.
+ * <p>A step that hangs is left behind, with a warning and an alarm. Nothing here waits on the loop, the apply thread or the signal worker:
+ * any of them may be what hangs.
  */
 final class NodeStop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStop.class);
