@@ -62,7 +62,6 @@ public final class Applier<C, R> {
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
     private final ApplierStages stages;
     private final Restoration restoration;
-    private final FirstStates firstStates;
     private final Rewind rewind;
     private final Skipping skipping;
     private @Nullable ApplyListener listener; // set before the first entry comes
@@ -77,7 +76,6 @@ public final class Applier<C, R> {
         this.rewind = new Rewind(node, state);
         this.application = new EntryApplication<>(state, appended);
         this.queue = new SerialQueue(node.threads().apply(), node.lifecycle()::fail);
-        this.firstStates = new FirstStates(node, machines, queue);
         this.stages = new ApplierStages(queue, this::fail);
         this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
         this.restoration = new Restoration(node, state, queue, this::restored, this::fail);
@@ -136,7 +134,7 @@ public final class Applier<C, R> {
     /** What keeps entries from being skipped, or a restart from beginning with a known state. Any thread. */
     public List<Alarm> alarms() {
         List<Alarm> ofRewind = rewind.alarms();
-        return ofRewind.isEmpty() ? firstStates.alarms() : ofRewind;
+        return ofRewind.isEmpty() ? restoration.firstStates().alarms() : ofRewind;
     }
 
     /** Why this node takes no commands and answers no reads; null if it does. Any thread. */
@@ -230,8 +228,7 @@ public final class Applier<C, R> {
     }
 
     private void readRange(ApplierJob job) {
-        long from = Math.max(job.work.first(), state.index() + 1);
-        stages.await(ApplierStage.READING, CommittedEntries.read(node, from, job.work.last()), entries -> {
+        stages.await(ApplierStage.READING, job.readAfter(state.index(), node), entries -> {
             if (entries.isEmpty()) {
                 fail(new IllegalStateException(
                         "the log holds no entry " + (state.index() + 1) + ", which is committed"));
@@ -335,7 +332,7 @@ public final class Applier<C, R> {
 
     /** See {@link FirstStates#establish}. */
     public Mono<Void> establishFirstStates(SnapshotMetadata snapshot) {
-        return firstStates.establish(snapshot);
+        return restoration.firstStates().establish(snapshot);
     }
 
     /** Brings the state to a snapshot, before the loop begins. */

@@ -1,9 +1,11 @@
 package io.reactorraft.internal.apply;
 
 import io.reactorraft.core.ApplyBatch;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.proto.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import reactor.core.publisher.Mono;
 
 /** Committed entries that the {@link Applier} was given, and how many of them are applied. Apply thread. */
 final class ApplierJob {
@@ -50,5 +52,10 @@ final class ApplierJob {
     void goOnWith(List<Entry> read) {
         entries = read;
         next = 0;
+    }
+
+    /** Reads the next of its entries from the log. */
+    Mono<List<Entry>> readAfter(long applied, NodeContext node) {
+        return CommittedEntries.read(node, Math.max(work.first(), applied + 1), work.last());
     }
 }

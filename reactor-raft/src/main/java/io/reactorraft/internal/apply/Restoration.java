@@ -36,6 +36,7 @@ public final class Restoration {
     private final SerialQueue applyThread;
     private final Consumer<SnapshotMetadata> restored;
     private final Consumer<Throwable> failed;
+    private final FirstStates firstStates;
     private final Disposable.Swap work = Disposables.swap();
     private @Nullable SnapshotMetadata loading;
     private @Nullable SnapshotMetadata next;
@@ -57,6 +58,12 @@ public final class Restoration {
         this.applyThread = applyThread;
         this.restored = restored;
         this.failed = failed;
+        this.firstStates = new FirstStates(node, state.machines(), applyThread);
+    }
+
+    /** What a start restores where no snapshot has a state machine's state. */
+    FirstStates firstStates() {
+        return firstStates;
     }
 
     boolean isUnderWay() {
