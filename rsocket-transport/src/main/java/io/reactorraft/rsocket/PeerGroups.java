@@ -65,6 +65,13 @@ final class PeerGroups {
         return now.isEmpty() ? null : now.get(groupId);
     }
 
+    /** See {@link PeerLink#awaitedStart}. Any thread. */
+    @Nullable
+    Refusal awaitedStart(String groupId) {
+        Objection objection = named.size() > 1 && named.contains(groupId) ? objectionTo(groupId) : null;
+        return objection != null && objection.byPeer() && objection.refusal().isNotYet() ? objection.refusal() : null;
+    }
+
     /** Whether there is an objection to each of our groups, so that no connection is of use. */
     boolean areAllRefused() {
         Set<String> joined = wiring.groups().joined();

@@ -103,6 +103,17 @@ final class PeerLink {
         return way == null ? refused : groups.objectionTo(groupId) != null;
     }
 
+    /**
+     * The peer's answer that the group has not started there yet, if several groups share this link and the link will learn of the start
+     * by itself. Otherwise null.
+     */
+    @Nullable
+    Refusal awaitedStart(String groupId) {
+        WelcomedConnection standing = session();
+        boolean learnsOfIt = standing == null ? refused : standing.remote().getByGroup();
+        return learnsOfIt ? groups.awaitedStart(groupId) : null;
+    }
+
     boolean isAt(String address) {
         return addresses.contains(address);
     }

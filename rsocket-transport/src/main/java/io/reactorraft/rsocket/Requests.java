@@ -6,6 +6,7 @@ import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.DialRefusedException;
 import io.reactorraft.spi.Transport.NotSentException;
+import io.reactorraft.spi.Transport.Refusal;
 import io.rsocket.exceptions.RejectedException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -46,6 +47,12 @@ final class Requests {
         RequestRoute route = new RequestRoute(RequestRoute.Kind.REQUEST, groupId);
         PeerLink link = links.at(address);
         WelcomedConnection session = link == null ? null : link.session();
+        Refusal notYet = link == null ? null : link.awaitedStart(groupId);
+        if (notYet != null) {
+            // Hundreds of groups ask while a peer starts, and a connection for each question would slow that start.
+            String message = "refused at " + address + " as " + notYet.verdict() + ": " + notYet.reason();
+            return Mono.error(new NotSentException(notYet, message, new IllegalStateException(message)));
+        }
         if (link == null || link.isRefused(groupId) || (session != null && !isThere(link, session, address))) {
             return occasionally(route, address, body);
         }

@@ -16,7 +16,6 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +47,6 @@ class HostedMemoryTest {
 
     @BeforeEach
     void receiveAllThatFits() {
-        log.open(Path.of("n1"), "default", "n1").subscribe();
-        time.advanceTimeBy(Duration.ofSeconds(1));
         loop.begin(core, memory);
         loop.readies().subscribe(readies::add);
         LongStream.rangeClosed(1, 3)
