@@ -47,7 +47,7 @@ final class LocalHost implements RaftHost {
         this.log = log;
         this.snapshots = snapshots;
         this.metrics = metrics;
-        this.nodes = new HostedNodes(settings.id, settings.maxPendingBytes);
+        this.nodes = new HostedNodes(settings.id, transport, settings.maxPendingBytes);
         this.stop = Flux.concatDelayError(
                         nodes.stop(),
                         Mono.defer(transport::close),

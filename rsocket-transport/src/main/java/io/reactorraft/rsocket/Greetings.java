@@ -69,10 +69,23 @@ final class Greetings {
         if (way != standing) {
             return;
         }
-        underWay = false;
         standing.greeted(welcome);
         groups.connected(standing.session(), false);
-        if (isDueAgain || wiring.handshake().isToBeGreetedAgain(welcome)) {
+        isDueAgain |= wiring.handshake().isToBeGreetedAgain(welcome);
+        long pauseMillis = wiring.groups().pauseMillis();
+        if (pauseMillis == 0) {
+            goOn(standing);
+        } else {
+            wiring.loops().schedule(() -> goOn(standing), pauseMillis);
+        }
+    }
+
+    private void goOn(PeerConnection standing) {
+        if (way != standing) {
+            return;
+        }
+        underWay = false;
+        if (isDueAgain) {
             isDueAgain = false;
             greet();
         } else {

@@ -29,6 +29,7 @@ final class GroupAccess {
     private final Purpose purpose;
     private final Map<String, Access> verdicts = new ConcurrentHashMap<>();
     private volatile Hello caller;
+    private volatile Set<String> named;
     private Set<String> toldRefused = Set.of();
 
     /** @param closesNanos when nothing of a refused caller is heard any more */
@@ -38,11 +39,13 @@ final class GroupAccess {
         this.wiring = wiring;
         this.purpose = purpose;
         this.caller = caller;
+        this.named = Handshake.groupsOf(caller);
     }
 
     /** The caller has introduced itself again, and was answered this. */
     synchronized void told(Hello hello, HelloReply reply) {
         caller = hello;
+        named = Handshake.groupsOf(hello);
         verdicts.clear();
         toldRefused =
                 reply.getRefusalsList().stream().map(GroupRefusal::getGroupId).collect(Collectors.toUnmodifiableSet());
@@ -105,7 +108,7 @@ final class GroupAccess {
             verdicts.put(groupId, new Access(refusal, closes));
         }
         return caller.getByGroup()
-                && Handshake.groupsOf(caller).contains(groupId)
+                && named.contains(groupId)
                 && isClosedTo(groupId) != toldRefused.contains(groupId);
     }
 
@@ -116,7 +119,7 @@ final class GroupAccess {
 
     /** Whether no group is left for which the caller is welcome, or may be soon. */
     boolean isOfNoUse() {
-        Set<String> concerned = wiring.handshake().concerned(caller, purpose);
+        Set<String> concerned = wiring.handshake().concerned(caller, named, purpose);
         return !concerned.isEmpty()
                 && concerned.stream().allMatch(groupId -> {
                     Access access = verdicts.get(groupId);

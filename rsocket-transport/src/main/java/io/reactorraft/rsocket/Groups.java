@@ -31,6 +31,9 @@ final class Groups {
 
     private static final Logger LOG = LoggerFactory.getLogger(Groups.class);
 
+    /** So many groups need no {@link #pauseMillis}. */
+    private static final int FEW = 10;
+
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
     private volatile RaftMetrics metrics = RaftMetrics.NONE;
 
@@ -91,6 +94,14 @@ final class Groups {
                 LOG.error("group '{}' threw when {}", groupId, occasion, e);
             }
         }
+    }
+
+    /**
+     * The pause after a greeting or a probe, before the next one that a group has asked for: a millisecond for each group beyond a few. Both
+     * cover all groups, so without the pause a thousand groups that start would keep the connection's thread from all other work.
+     */
+    long pauseMillis() {
+        return Math.max(0, receivers.size() - FEW);
     }
 
     /** Those that have joined. */

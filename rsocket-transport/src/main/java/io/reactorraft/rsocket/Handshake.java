@@ -109,7 +109,7 @@ final class Handshake {
             refusal = new Refusal(Verdict.NOT_ADDRESSEE, "'" + self + "' is the id of the member that answers, too");
         }
         if (refusal == null) {
-            Set<String> concerned = concerned(caller, purpose);
+            Set<String> concerned = concerned(caller, groupsOf(caller), purpose);
             Map<String, Refusal> refusals = new TreeMap<>();
             for (String groupId : concerned) {
                 Refusal one = refusalOf(groupId, caller);
@@ -136,9 +136,8 @@ final class Handshake {
                         .build();
     }
 
-    /** The groups whose verdicts decide whether the caller's connection stays. */
-    Set<String> concerned(Hello caller, Purpose purpose) {
-        Set<String> named = groupsOf(caller);
+    /** The groups whose verdicts decide whether the caller's connection stays. {@code named}: the {@link #groupsOf} the caller. */
+    Set<String> concerned(Hello caller, Set<String> named, Purpose purpose) {
         return caller.getByGroup() && !named.isEmpty()
                 ? named
                 : OlderPeers.concerned(named, groups.joined(), purpose == Purpose.MESSAGES);

@@ -22,9 +22,6 @@ final class Prober {
     /** Clocks that are further apart are warned of: leases, and whoever reads logs side by side, rely on them. */
     static final Duration MAX_SKEW = Duration.ofSeconds(1);
 
-    /** The pause after a question that a group has asked for. Each answer covers all groups, so one question serves all that wait. */
-    static final long PAUSE_MICROS_A_GROUP = 200;
-
     private final String peerId;
     private final Wiring wiring;
     private final PeerHealth health;
@@ -46,21 +43,21 @@ final class Prober {
         session.connection().repeat(new Watch(session), wiring.config().keepAliveInterval());
     }
 
-    /** Asks now, or after the question that is under way. On the control loop. */
+    /** Asks now, or after the question that is under way. One question serves all groups that wait. On the control loop. */
     void askSoon(WelcomedConnection session) {
-        if (asked != null && asked.connection() == session.connection()) {
+        if (asked != null && asked.connection().equals(session.connection())) {
             isWantedAgain = true;
             return;
         }
         asked = session;
         isWantedAgain = false;
-        long pauseMillis = groups.size() * PAUSE_MICROS_A_GROUP / 1000;
+        long pauseMillis = wiring.groups().pauseMillis();
         Runnable later = () -> wiring.loops().schedule(() -> askAgainIfWanted(session), pauseMillis);
         ask(session).subscribe(null, lost -> later.run(), later);
     }
 
     private void askAgainIfWanted(WelcomedConnection session) {
-        if (asked == session) {
+        if (asked != null && asked.connection().equals(session.connection())) {
             asked = null;
             if (isWantedAgain && !session.connection().isDisposed()) {
                 askSoon(session);

@@ -1,8 +1,10 @@
 package io.reactorraft.internal.bootstrap;
 
 import io.reactorraft.Alarm;
+import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.context.WarningTurns;
 import io.reactorraft.internal.directory.Advice;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -65,6 +68,7 @@ public final class FirstMembers {
     private final Scheduler timers;
     private final NodeRecovery start;
     private final WaitingGate gate;
+    private final Searches searches;
     private final Beginning own;
     private final List<io.reactorraft.Member> others;
     private final long patientRounds;
@@ -78,6 +82,8 @@ public final class FirstMembers {
         this.settings = node.settings();
         this.timers = node.threads().timers();
         this.start = start;
+        HostShare share = node.share();
+        this.searches = share == null ? new Searches() : share.searches();
         this.own = start.waiting();
         this.gate = new WaitingGate(start, own, peer -> {
             met.accept(peer);
@@ -130,7 +136,8 @@ public final class FirstMembers {
     public Mono<Optional<Entry>> find() {
         return Mono.using(
                 this::callAll,
-                open -> Mono.defer(this::round).repeatWhenEmpty(again -> again.delayElements(PAUSE, timers)),
+                open -> Mono.defer(this::round).repeatWhenEmpty(again -> again.concatMap(
+                                round -> Mono.delay(searches.pause(PAUSE), timers))),
                 Disposable::dispose);
     }
 
@@ -139,7 +146,7 @@ public final class FirstMembers {
         Transport transport = node.services().transport();
         Disposable open = transport.join(settings.groupId(), gate);
         transport.peers(settings.groupId(), own.getFoundersList());
-        return open;
+        return Disposables.composite(open, searches.begin());
     }
 
     /** Whom this node waits for, once it has taken long; empty: nobody. Any thread. */

@@ -3,18 +3,20 @@ package io.reactorraft.internal.context;
 import java.util.function.LongSupplier;
 
 /**
- * What a node gets of the memory of its host.
+ * What a node gets of the memory of its host, and whom it shares the network with.
  *
  * @param proposals for proposals of this node that wait for their result
  * @param forwarded for proposals of other members that wait for their result
  * @param appends for entries that a leader has sent, and that are not durable yet
  * @param applyingBytes how many bytes of entries may wait for the state machine; it changes with the number of groups
+ * @param searches of all nodes of the host
  */
 public record HostShare(
         SharedBudget.Account proposals,
         SharedBudget.Account forwarded,
         SharedBudget.Account appends,
-        LongSupplier applyingBytes) {
+        LongSupplier applyingBytes,
+        Searches searches) {
 
     /** The node has ended, and gives back whatever it still holds. */
     public void close() {

@@ -6,11 +6,13 @@ import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.internal.threads.SharedThreads;
+import io.reactorraft.spi.Transport;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +33,13 @@ public final class HostedNodes implements NodeFactory.Maker {
     private final SharedBudget proposals;
     private final SharedBudget appends;
     private final Map<String, LocalNode<?, ?>> nodes = new ConcurrentHashMap<>();
+    private final Searches searches = new Searches();
     private final Set<String> deleting = new HashSet<>();
     private boolean isStopped;
 
-    public HostedNodes(String id, long maxPendingBytes) {
+    public HostedNodes(String id, Transport transport, long maxPendingBytes) {
         this.id = id;
-        this.threads = new SharedThreads(id, Runtime.getRuntime().availableProcessors());
+        this.threads = new SharedThreads(id, transport, Runtime.getRuntime().availableProcessors());
         this.proposals = new SharedBudget(maxPendingBytes);
         this.appends = new SharedBudget(maxPendingBytes);
     }
@@ -56,8 +59,8 @@ public final class HostedNodes implements NodeFactory.Maker {
             NodeSettings settings, NodeServices services, Machines<C, R> machines, @Nullable Scheduler signals) {
         String groupId = settings.groupId();
         requireFree(groupId, "build another node");
-        NodeThreads own = threads.ofNode(id + "-" + groupId, signals, services.transport(), machines.needOneThread());
-        HostShare share = new HostShare(proposals.account(), proposals.account(), appends.account(), this::applyingBytes);
+        NodeThreads own = threads.ofNode(id + "-" + groupId, signals, machines.needOneThread());
+        HostShare share = new HostShare(proposals.account(), proposals.account(), appends.account(), this::applyingBytes, searches);
         LocalNode<C, R> node = new LocalNode<>(settings, services, machines, own, GroupLease.NONE, share);
         nodes.put(groupId, node);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, () -> {

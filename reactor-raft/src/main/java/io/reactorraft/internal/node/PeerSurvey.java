@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
  * before a new leader appends its first command. At every tick it was a quarter of what an idle cluster cost. Loop only.
  */
 final class PeerSurvey implements RunLoop.Turn {
+    private static final int IDLE_PAUSES = 3;
+
     private final NodeContext node;
     private final NodeComponents<?, ?> parts;
     private final NodeStatus status;
     private final long pauseNanos;
     private @Nullable Leadership surveyedUnder;
     private long surveyedNanos;
+    private long surveyedIndex;
     private String askedUnder = "";
     private boolean led;
 
@@ -59,12 +62,19 @@ final class PeerSurvey implements RunLoop.Turn {
         }
         Leadership leadership = status.latest().leadership();
         long now = node.nanoTime();
-        if (!leadership.equals(surveyedUnder) || now - surveyedNanos >= pauseNanos) {
+        if (!leadership.equals(surveyedUnder) || now - surveyedNanos >= pauseNanos(core)) {
+            surveyedIndex = core.lastIndex();
             surveyedUnder = leadership;
             surveyedNanos = now;
             listen(core);
             status.measure(core);
         }
+    }
+
+    /** Among many groups, one whose log stands still looks less often: its peers say something new only at each probe. */
+    private long pauseNanos(RawNode core) {
+        boolean isIdle = node.share() != null && core.restTicks() > 1 && core.lastIndex() == surveyedIndex;
+        return isIdle ? IDLE_PAUSES * pauseNanos : pauseNanos;
     }
 
     private void listen(RawNode core) {

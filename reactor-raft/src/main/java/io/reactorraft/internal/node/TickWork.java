@@ -47,7 +47,8 @@ final class TickWork implements RunLoop.Turn {
     public void beforeEvents(RawNode core) {
         for (int ticks = ticker.takePassed(); ticks > 0; ticks--) {
             parts.health().passTime(core);
-            countForMembers(core);
+            parts.members().tick(core);
+            parts.peers().passTime(core);
         }
     }
 
@@ -70,13 +71,9 @@ final class TickWork implements RunLoop.Turn {
         parts.proposals().tick();
         parts.reads().tick(core);
         survey.tick(core);
-        countForMembers(core);
-        ticker.await(isTickAwaited() ? 1 : core.restTicks());
-    }
-
-    private void countForMembers(RawNode core) {
         parts.members().tick(core);
         parts.peers().tick(core);
+        ticker.await(isTickAwaited() ? 1 : core.restTicks());
     }
 
     /** Whether somebody waits for the next tick, so that the node may not rest. */

@@ -208,10 +208,15 @@ public final class PeerWatch {
 
     /** What the peer says of this group in its handshake; nothing, if it is of release 0.1. */
     private Standing shownBy(Member peer) {
-        return peer.getStandingsList().stream()
-                .filter(each -> each.getGroupId().equals(settings.groupId()))
-                .findFirst()
-                .orElse(Standing.getDefaultInstance());
+        String groupId = settings.groupId();
+        for (int i = 0; i < peer.getStandingsCount(); i++) {
+            String other = peer.getStandings(i).getGroupId();
+            // Each of a thousand groups searches the same list, whose names differ only at their ends.
+            if (other.hashCode() == groupId.hashCode() && other.equals(groupId)) {
+                return peer.getStandings(i);
+            }
+        }
+        return Standing.getDefaultInstance();
     }
 
     /** Whether the peer has said that its state machine has halted. Loop only. */
@@ -303,6 +308,11 @@ public final class PeerWatch {
             }
             raiseAlarms();
         }
+        passTime(core);
+    }
+
+    /** Once for each tick that passed while the node rested. */
+    public void passTime(RawNode core) {
         departure.tick(core, readsBack);
     }
 

@@ -23,6 +23,7 @@ final class LoopThread implements Scheduler {
     private final Scheduler own;
     private final Supplier<@Nullable Executor> lent;
     private final Disposable ending;
+    private final Executor whenDue;
     private final Queue<Runnable> tasks =
             Queues.<Runnable>unboundedMultiproducer().get();
     private final AtomicInteger waiting = new AtomicInteger();
@@ -30,23 +31,24 @@ final class LoopThread implements Scheduler {
 
     /** {@code lent} answers the transport's thread, or null while it lends none. */
     LoopThread(Scheduler own, Supplier<@Nullable Executor> lent) {
-        this(own, lent, own);
+        this(own, lent, own, Runnable::run);
     }
 
-    private LoopThread(Scheduler own, Supplier<@Nullable Executor> lent, Disposable ending) {
+    private LoopThread(Scheduler own, Supplier<@Nullable Executor> lent, Disposable ending, Executor whenDue) {
         this.own = own;
         this.lent = lent;
         this.ending = ending;
+        this.whenDue = whenDue;
     }
 
-    /** A loop on a thread that other loops use too. Disposing of the loop leaves that thread running. */
-    static LoopThread sharing(Scheduler shared, Supplier<@Nullable Executor> lent) {
-        return new LoopThread(shared, lent, Disposables.single());
+    /** A loop on a thread that other loops use too. Disposing of the loop leaves that thread running. A delayed task that is due goes through {@code whenDue}. */
+    static LoopThread sharing(Scheduler shared, Supplier<@Nullable Executor> lent, Executor whenDue) {
+        return new LoopThread(shared, lent, Disposables.single(), whenDue);
     }
 
     /** Another loop on the same own thread. */
     LoopThread borrowing(Supplier<@Nullable Executor> other) {
-        return new LoopThread(own, other, ending);
+        return new LoopThread(own, other, ending, whenDue);
     }
 
     @Override
@@ -58,8 +60,16 @@ final class LoopThread implements Scheduler {
 
     @Override
     public Disposable schedule(Runnable work, long delay, TimeUnit unit) {
+        if (isDisposed()) {
+            throw Exceptions.failWithRejected();
+        }
         Disposable task = Disposables.single();
-        return Disposables.composite(own.schedule(() -> put(work, task), delay, unit), task);
+        Runnable due = () -> {
+            if (!task.isDisposed() && !isDisposed()) {
+                add(work, task);
+            }
+        };
+        return Disposables.composite(own.schedule(() -> whenDue.execute(due), delay, unit), task);
     }
 
     @Override
@@ -82,6 +92,10 @@ final class LoopThread implements Scheduler {
         if (isDisposed()) {
             throw Exceptions.failWithRejected();
         }
+        add(work, task);
+    }
+
+    private void add(Runnable work, Disposable task) {
         tasks.add(() -> {
             if (!task.isDisposed()) {
                 work.run();

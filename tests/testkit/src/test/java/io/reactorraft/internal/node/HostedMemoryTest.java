@@ -9,6 +9,7 @@ import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Ready;
 import io.reactorraft.core.Write;
 import io.reactorraft.internal.context.HostShare;
+import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.SharedBudget;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.proto.ConfState;
@@ -42,7 +43,7 @@ class HostedMemoryTest {
     private final RunLoop loop = new RunLoop(time.createWorker(), () -> 0);
     private final SharedBudget budget = new SharedBudget(7 * ENTRY_BYTES);
     private final HostedMemory memory = new HostedMemory(
-            new HostShare(budget.account(), budget.account(), budget.account(), () -> ENTRY_BYTES), loop);
+            new HostShare(budget.account(), budget.account(), budget.account(), () -> ENTRY_BYTES, new Searches()), loop);
     private final List<Ready> readies = new ArrayList<>();
 
     @BeforeEach

@@ -1,0 +1,29 @@
+package io.reactorraft.internal.context;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+
+/**
+ * Counts the nodes of a host that search for their groups. Each asks its peers again and again. If a thousand did so at the pace of one,
+ * the answers would come too late to count, and no group would be founded. Any thread.
+ */
+public final class Searches {
+
+    /** Each time that so many more nodes search, their pause grows by that of a single node. */
+    static final int AT_FULL_PACE = 25;
+
+    private final AtomicInteger count = new AtomicInteger();
+
+    /** One more node searches, until the result is disposed of. */
+    public Disposable begin() {
+        count.incrementAndGet();
+        return Disposables.composite(count::decrementAndGet);
+    }
+
+    /** The pause between two questions of a node, if {@code alone} is that of a node that searches alone. */
+    public Duration pause(Duration alone) {
+        return alone.multipliedBy(1 + count.get() / AT_FULL_PACE);
+    }
+}
