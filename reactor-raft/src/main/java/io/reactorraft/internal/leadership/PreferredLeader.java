@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads.</b> Loop only.
  */
-public final class PreferredLeader {
+final class PreferredLeader {
     private static final Logger LOG = LoggerFactory.getLogger(PreferredLeader.class);
 
     static final int PATIENT_TIMEOUTS = 10;
@@ -49,7 +49,7 @@ public final class PreferredLeader {
 
     private record Pause(int failures, long untilNanos) {}
 
-    public PreferredLeader(
+    PreferredLeader(
             NodeContext node,
             MemberDirectory members,
             LeadershipBroadcaster leadership,
@@ -66,7 +66,7 @@ public final class PreferredLeader {
     }
 
     /** Once a tick. Does nothing while no member has a higher priority than this node. */
-    public void tick(RawNode core) {
+    void tick(RawNode core) {
         PriorityHandover running = attempt;
         if (running != null) {
             follow(core, running);

@@ -26,14 +26,25 @@ public final class TransferRequests {
     private final MemberDirectory members;
     private final LeadershipBroadcaster leadership;
     private final LeadershipHandover handover;
+    private final PreferredLeader preferred;
     private final AtomicBoolean isDraining = new AtomicBoolean();
 
     public TransferRequests(
-            NodeContext node, MemberDirectory members, LeadershipBroadcaster leadership, LeadershipHandover handover) {
+            NodeContext node,
+            MemberDirectory members,
+            LeadershipBroadcaster leadership,
+            LeadershipHandover handover,
+            LeaderWork work) {
         this.node = node;
         this.members = members;
         this.leadership = leadership;
         this.handover = handover;
+        this.preferred = new PreferredLeader(node, members, leadership, handover, work);
+    }
+
+    /** Once a tick: a higher priority is a standing request. Loop only. */
+    public void tick(RawNode core) {
+        preferred.tick(core);
     }
 
     /** Hands leadership to {@code toId}, whichever member leads now. Completes once {@code toId} is seen to lead. */

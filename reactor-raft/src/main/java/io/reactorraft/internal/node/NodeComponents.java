@@ -9,7 +9,6 @@ import io.reactorraft.internal.leadership.LeaderWork;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.leadership.NodeFitness;
-import io.reactorraft.internal.leadership.PreferredLeader;
 import io.reactorraft.internal.leadership.TransferRequests;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
@@ -42,11 +41,15 @@ record NodeComponents<C, R>(
         NodeFitness health,
         LeadershipHandover handover,
         TransferRequests transfer,
-        PreferredLeader preferred,
         NodeStatus status,
         PeerWatch peers,
         GroupMembers members,
         LastWork lastWork) {
+
+    /** What moves the leadership to a preferred member. */
+    TransferRequests preferred() {
+        return transfer;
+    }
 
     static <C, R> NodeComponents<C, R> of(NodeContext node, Machines<C, R> machines) {
         MemberDirectory directory = new MemberDirectory(node.settings().self());
@@ -80,8 +83,7 @@ record NodeComponents<C, R>(
                 new Reader(node, applier, reads),
                 health,
                 handover,
-                new TransferRequests(node, directory, leadership, handover),
-                new PreferredLeader(node, directory, leadership, handover, leaderWork),
+                new TransferRequests(node, directory, leadership, handover, leaderWork),
                 status,
                 peers,
                 new GroupMembers(node, directory, leadership, peers, proposals, handover),

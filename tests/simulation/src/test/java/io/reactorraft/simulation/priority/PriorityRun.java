@@ -127,6 +127,8 @@ final class PriorityRun {
 
     private void expectBestToLead() {
         if (unfit != null) {
+            // A member that still loads its snapshot would leave the others without a majority.
+            expect("all have started", RETURN_MILLIS, () -> seats.stream().allMatch(seat -> seat.term() > 0));
             world.tell(unfit.member.id(), () -> "becomes unfit for good");
             count("unfit member");
             if (world.percent(50)) {
