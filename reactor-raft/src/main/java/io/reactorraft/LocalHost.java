@@ -107,7 +107,8 @@ final class LocalHost implements RaftHost {
 
     @Override
     public Mono<Void> delete(String groupId) {
-        // The log goes first: a snapshot that no mark names is removed at the next start, but a mark without its snapshot is damage.
+        // The log goes first: a snapshot that no mark names is removed at the next start, but a mark without its
+        // snapshot is damage.
         Mono<Void> deletion =
                 open().then(Mono.defer(() -> log.delete(groupId))).then(Mono.defer(() -> snapshots.delete(groupId)));
         return nodes.withoutNode(groupId, "delete the group", deletion).publishOn(RaftSchedulers.blocking());
@@ -116,7 +117,8 @@ final class LocalHost implements RaftHost {
     @Override
     public Mono<Void> reuse(String groupId) {
         // A deletion that broke off may have left snapshots.
-        Mono<Void> leftovers = Mono.defer(() -> log.groups().contains(groupId) ? Mono.empty() : snapshots.delete(groupId));
+        Mono<Void> leftovers =
+                Mono.defer(() -> log.groups().contains(groupId) ? Mono.empty() : snapshots.delete(groupId));
         Mono<Void> reuse = open().then(leftovers).then(Mono.defer(() -> log.reuse(groupId)));
         return nodes.withoutNode(groupId, "reuse its id", reuse).publishOn(RaftSchedulers.blocking());
     }

@@ -107,9 +107,7 @@ final class GroupAccess {
             long closes = System.nanoTime() + wiring.config().closeGrace().toNanos();
             verdicts.put(groupId, new Access(refusal, closes));
         }
-        return caller.getByGroup()
-                && named.contains(groupId)
-                && isClosedTo(groupId) != toldRefused.contains(groupId);
+        return caller.getByGroup() && named.contains(groupId) && isClosedTo(groupId) != toldRefused.contains(groupId);
     }
 
     private boolean isClosedTo(String groupId) {

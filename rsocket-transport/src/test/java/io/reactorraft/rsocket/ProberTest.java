@@ -9,22 +9,22 @@ import io.reactorraft.testkit.TransportNode;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.frame.FrameHeaderCodec;
+import io.rsocket.util.DefaultPayload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
-import io.rsocket.util.DefaultPayload;
-import java.util.stream.IntStream;
 
 @DisplayName("The question whether a peer lives")
 class ProberTest {

@@ -105,7 +105,14 @@ class CallsAfterStopTest {
         RaftNode<String, String> node = new LocalNode<>(
                 TestContext.settings(self, List.of(self), RaftConfig.defaults()),
                 new NodeServices(
-                        network.transport("n1"), true, store, ownsLog, snapshots, false, RaftMetrics.NONE, Tracing.NONE),
+                        network.transport("n1"),
+                        true,
+                        store,
+                        ownsLog,
+                        snapshots,
+                        false,
+                        RaftMetrics.NONE,
+                        Tracing.NONE),
                 new Machines<>(new Noted(), Map.of("part", new Noted())),
                 new NodeThreads(
                         time,

@@ -204,7 +204,10 @@ class FirstStatesTest {
             write(cluster, "n1", 0, 1);
             List<String> before = List.copyOf(file("n1"));
             restart("n1");
-            assertThat(file("n1")).as("killed after %d ms", millis).isEqualTo(before).doesNotHaveDuplicates();
+            assertThat(file("n1"))
+                    .as("killed after %d ms", millis)
+                    .isEqualTo(before)
+                    .doesNotHaveDuplicates();
             stop(cluster, "n1");
         }
     }

@@ -58,10 +58,12 @@ final class FirstStates {
 
     /** Comes before the snapshot is loaded, and before anything is written to the log. The default instance stands for no snapshot. */
     Mono<Void> establish(SnapshotMetadata snapshot) {
-        if (node.settings().isSelfManaged()) { // its directory is never opened again, and each member begins with a snapshot
+        if (node.settings()
+                .isSelfManaged()) { // its directory is never opened again, and each member begins with a snapshot
             return Mono.empty();
         }
-        if (lastIndex() == 0 && log.hardState(node.groupId()).getCommit() > 0) { // the log is lost: the start is refused
+        if (lastIndex() == 0
+                && log.hardState(node.groupId()).getCommit() > 0) { // the log is lost: the start is refused
             return Mono.empty();
         }
         Flux<ByteBuffer> content = Flux.defer(() -> store.load(snapshot));

@@ -166,7 +166,10 @@ final class Skipping {
             }
             rewind(appliedHere);
         } else if (durable > search.searchedTo()) {
-            stages.await(ApplierStage.SEARCHING, CommittedEntries.read(node, search.searchedTo() + 1, durable), this::searched);
+            stages.await(
+                    ApplierStage.SEARCHING,
+                    CommittedEntries.read(node, search.searchedTo() + 1, durable),
+                    this::searched);
         }
     }
 

@@ -4,8 +4,8 @@ import io.reactorraft.Alarm;
 import io.reactorraft.internal.context.HostShare;
 import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.internal.context.NodeContext;
-import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.Searches;
 import io.reactorraft.internal.context.WarningTurns;
 import io.reactorraft.internal.directory.Advice;
 import io.reactorraft.internal.directory.Genesis;
@@ -136,8 +136,8 @@ public final class FirstMembers {
     public Mono<Optional<Entry>> find() {
         return Mono.using(
                 this::callAll,
-                open -> Mono.defer(this::round).repeatWhenEmpty(again -> again.concatMap(
-                                round -> Mono.delay(searches.pause(PAUSE), timers))),
+                open -> Mono.defer(this::round)
+                        .repeatWhenEmpty(again -> again.concatMap(round -> Mono.delay(searches.pause(PAUSE), timers))),
                 Disposable::dispose);
     }
 

@@ -33,7 +33,12 @@ public record NodeContext(
         return of(settings, services, threads, GroupLease.NONE, null);
     }
 
-    public static NodeContext of(NodeSettings settings, NodeServices services, NodeThreads threads, GroupLease lease, @Nullable HostShare share) {
+    public static NodeContext of(
+            NodeSettings settings,
+            NodeServices services,
+            NodeThreads threads,
+            GroupLease lease,
+            @Nullable HostShare share) {
         Lifecycle lifecycle = new Lifecycle(settings.logPrefix(), threads, settings.shareOfGrace(1));
         return new NodeContext(
                 settings,

@@ -3,6 +3,7 @@ package io.reactorraft.internal.log;
 import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.context.WarningTurns;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -31,6 +32,7 @@ import reactor.core.publisher.Mono;
  */
 public final class LogQueue {
     private static final Logger LOG = LoggerFactory.getLogger(LogQueue.class);
+    private static final WarningTurns SLOW_DISK = new WarningTurns();
 
     /** Appends that the log has and has not answered. */
     public static final int MAX_OUTSTANDING = 64;
@@ -279,7 +281,9 @@ public final class LogQueue {
         long nanos = endedNanos - begunNanos;
         node.record(Metric.APPEND_DURATION, nanos);
         Long said = slowAppendSaidNanos;
-        if (nanos > node.config().slowSync().toNanos() && (said == null || begunNanos - said > 0)) {
+        if (nanos > node.config().slowSync().toNanos()
+                && (said == null || begunNanos - said > 0)
+                && SLOW_DISK.take(node.settings(), endedNanos)) {
             slowAppendSaidNanos = endedNanos;
             LOG.warn(
                     "{} waited {} ms for an append to be durable in {}",

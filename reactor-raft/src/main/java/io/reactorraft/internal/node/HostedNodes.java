@@ -60,7 +60,8 @@ public final class HostedNodes implements NodeFactory.Maker {
         String groupId = settings.groupId();
         requireFree(groupId, "build another node");
         NodeThreads own = threads.ofNode(id + "-" + groupId, signals, machines.needOneThread());
-        HostShare share = new HostShare(proposals.account(), proposals.account(), appends.account(), this::applyingBytes, searches);
+        HostShare share = new HostShare(
+                proposals.account(), proposals.account(), appends.account(), this::applyingBytes, searches);
         LocalNode<C, R> node = new LocalNode<>(settings, services, machines, own, GroupLease.NONE, share);
         nodes.put(groupId, node);
         node.closed().onErrorComplete().subscribe(ending -> {}, impossible -> {}, () -> {

@@ -46,11 +46,6 @@ record NodeComponents<C, R>(
         GroupMembers members,
         LastWork lastWork) {
 
-    /** What moves the leadership to a preferred member. */
-    TransferRequests preferred() {
-        return transfer;
-    }
-
     static <C, R> NodeComponents<C, R> of(NodeContext node, Machines<C, R> machines) {
         MemberDirectory directory = new MemberDirectory(node.settings().self());
         Configurations configurations = new Configurations(node, directory);

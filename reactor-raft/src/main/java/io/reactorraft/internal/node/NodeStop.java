@@ -93,7 +93,8 @@ final class NodeStop {
                 parts.applier().whereabouts());
         return Mono.when(
                 ended.timeout(patience, node.threads().timers()).onErrorComplete(), // a late loop tells those who wait
-                applied.timeout(patience, Mono.fromRunnable(showCall), node.threads().timers()),
+                applied.timeout(
+                        patience, Mono.fromRunnable(showCall), node.threads().timers()),
                 orLeaveBehind(
                         Mono.when(applied, read),
                         patience,
@@ -127,7 +128,8 @@ final class NodeStop {
     }
 
     private Mono<Void> orWarn(Mono<Void> closing, Duration patience, String what) {
-        Runnable warn = () -> LOG.warn("{} does not wait for {} to close", node.settings().logPrefix(), what);
+        Runnable warn = () ->
+                LOG.warn("{} does not wait for {} to close", node.settings().logPrefix(), what);
         return closing.onErrorComplete()
                 .timeout(patience, Mono.fromRunnable(warn), node.threads().timers());
     }

@@ -59,7 +59,7 @@ final class TickWork implements RunLoop.Turn {
         parts.health().tick(core, log, parts.applier(), parts.snapshots());
         parts.health().passTime(core);
         parts.handover().tick(core);
-        parts.preferred().tick(core);
+        parts.transfer().tick(core);
         lostLeader.tick(core);
         if (parts.leadership().latest().leading()) {
             agreement.tick();

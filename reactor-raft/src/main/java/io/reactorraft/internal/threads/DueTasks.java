@@ -18,7 +18,8 @@ final class DueTasks implements Executor {
     /** After so many tasks, all else that waits for the thread has its turn. */
     static final int AT_A_TIME = 32;
 
-    private final Queue<Runnable> due = Queues.<Runnable>unboundedMultiproducer().get();
+    private final Queue<Runnable> due =
+            Queues.<Runnable>unboundedMultiproducer().get();
     private final AtomicInteger waiting = new AtomicInteger();
     private final Scheduler thread;
 

@@ -39,7 +39,8 @@ public final class SharedThreads implements Disposable {
                 .mapToObj(number -> new NodeThread("raft-loop-" + id + "-" + number, false))
                 .map(thread -> new Loop(thread, new DueTasks(new LoopThread(thread, transport::loopThread))))
                 .toList();
-        crew = new NodeCrew("raft-work-" + id, RaftSchedulers.timers(), cores, Duration.ofSeconds(NodeCrew.SPARE_IDLE_SECONDS));
+        crew = new NodeCrew(
+                "raft-work-" + id, RaftSchedulers.timers(), cores, Duration.ofSeconds(NodeCrew.SPARE_IDLE_SECONDS));
         keepsTheCrew = crew.duty(false);
     }
 

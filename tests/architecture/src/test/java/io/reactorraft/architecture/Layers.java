@@ -45,8 +45,9 @@ final class Layers {
             "discovery");
 
     /** The builder and the host make nodes. BlockHound finds the other class by its released name. */
-    private static final DescribedPredicate<JavaClass> DOORS =
-            JavaClass.Predicates.simpleName("RaftNodeBuilder").or(JavaClass.Predicates.simpleName("LocalHost")).or(JavaClass.Predicates.simpleName("BlockHoundRules"));
+    private static final DescribedPredicate<JavaClass> DOORS = JavaClass.Predicates.simpleName("RaftNodeBuilder")
+            .or(JavaClass.Predicates.simpleName("LocalHost"))
+            .or(JavaClass.Predicates.simpleName("BlockHoundRules"));
 
     /** The test kit has these classes in the API's package. */
     private static final DescribedPredicate<JavaClass> OF_THE_TEST_KIT = DescribedPredicate.describe(

@@ -114,9 +114,7 @@ class RaftHostTest {
 
         host.stop().block(SOON);
         RealNodes.await("that all threads end", () -> threadsOf("h1") == 0);
-        assertThatIllegalStateException()
-                .isThrownBy(host.group("late")::build)
-                .withMessageContaining("was stopped");
+        assertThatIllegalStateException().isThrownBy(host.group("late")::build).withMessageContaining("was stopped");
     }
 
     @Test
@@ -141,7 +139,8 @@ class RaftHostTest {
 
         List<Sum> sums = List.of(new Sum(), new Sum(), new Sum());
         List<RaftNode<Long, Long>> free = IntStream.range(0, 3)
-                .mapToObj(each -> started(three.get(each).group("free", sums.get(each)).build()))
+                .mapToObj(each ->
+                        started(three.get(each).group("free", sums.get(each)).build()))
                 .toList();
 
         StepVerifier.create(free.get(0)
@@ -156,7 +155,8 @@ class RaftHostTest {
     @Test
     void aStateMachineThatNeedsOneThreadKeepsItsOwn() {
         Gate gate = new Gate(true);
-        RaftNode<byte[], Long> node = started(keep(builder(1, 1)).group("native", gate).build());
+        RaftNode<byte[], Long> node =
+                started(keep(builder(1, 1)).group("native", gate).build());
 
         Flux.range(0, 50).concatMap(each -> write(node)).blockLast(SOON);
 
@@ -166,8 +166,10 @@ class RaftHostTest {
     @Test
     void aGroupThatIsStuckUsesUpItsOwnPartOfTheBudgetAlone() {
         RaftHost host = keep(builder(1, 1).maxPendingBytes(4 << 20));
-        RaftNode<byte[], Long> stuck = started(host.group("stuck", new Gate(false)).build());
-        RaftNode<byte[], Long> free = started(host.group("free", new Gate(false)).build());
+        RaftNode<byte[], Long> stuck =
+                started(host.group("stuck", new Gate(false)).build());
+        RaftNode<byte[], Long> free =
+                started(host.group("free", new Gate(false)).build());
         write(stuck).block(SOON);
 
         stuck.propose(new byte[1 << 20]).onErrorComplete().subscribe();
@@ -185,7 +187,8 @@ class RaftHostTest {
     void groupsAreListedAfterARestartAndADeletedGroupStaysDeleted() {
         RaftHost first = keep(builder(1, 1));
         for (String group : List.of("orders", "tenant-7")) {
-            RaftNode<byte[], Long> node = started(first.group(group, new Gate(false)).build());
+            RaftNode<byte[], Long> node =
+                    started(first.group(group, new Gate(false)).build());
             write(node).then(node.snapshot()).block(SOON);
         }
         StepVerifier.create(first.delete("tenant-7"))
@@ -199,20 +202,23 @@ class RaftHostTest {
 
         RaftHost third = keep(builder(1, 1));
         assertThat(third.groups().block(SOON)).containsExactly("orders");
-        assertThat(write(started(third.group("orders", new Gate(false)).build())).block(SOON))
+        assertThat(write(started(third.group("orders", new Gate(false)).build()))
+                        .block(SOON))
                 .isEqualTo(2);
         StepVerifier.create(third.group("tenant-7", new Gate(false)).build().start())
                 .expectErrorSatisfies(error -> assertThat(error).hasRootCauseInstanceOf(StartRefusedException.class))
                 .verify(SOON);
         third.reuse("tenant-7").block(SOON);
-        assertThat(write(started(third.group("tenant-7", new Gate(false)).build())).block(SOON))
+        assertThat(write(started(third.group("tenant-7", new Gate(false)).build()))
+                        .block(SOON))
                 .isEqualTo(1);
     }
 
     @Test
     void aGroupHasOneNodeAtATime() {
         RaftHost host = keep(builder(1, 1));
-        RaftNode<byte[], Long> first = started(host.group("orders", new Gate(false)).build());
+        RaftNode<byte[], Long> first =
+                started(host.group("orders", new Gate(false)).build());
         write(first).block(SOON);
         assertThatIllegalStateException()
                 .isThrownBy(host.group("orders")::build)

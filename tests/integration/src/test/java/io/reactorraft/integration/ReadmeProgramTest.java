@@ -60,10 +60,12 @@ class ReadmeProgramTest {
             for (String id : List.of("n1", "n2", "n3")) {
                 hosts.add(ServerProcess.run(directory, id, command("Shards", id)));
             }
-            RealNodes.await("that each process leads ten groups", () -> hosts.stream()
-                    .map(ServerProcess::outLines)
-                    .allMatch(lines ->
-                            !lines.isEmpty() && lines.get(lines.size() - 1).endsWith(" leads 10 of 30 groups")));
+            RealNodes.await(
+                    "that each process leads ten groups",
+                    () -> hosts.stream()
+                            .map(ServerProcess::outLines)
+                            .allMatch(lines -> !lines.isEmpty()
+                                    && lines.get(lines.size() - 1).endsWith(" leads 10 of 30 groups")));
         } finally {
             hosts.forEach(ServerProcess::close);
         }
@@ -129,7 +131,8 @@ class ReadmeProgramTest {
         return List.of(
                 "sh",
                 "-c",
-                "cd '" + directory + "' && exec '" + Java.program() + "' -cp '" + classPath() + "' " + program + " " + id);
+                "cd '" + directory + "' && exec '" + Java.program() + "' -cp '" + classPath() + "' " + program + " "
+                        + id);
     }
 
     private String classPath() {

@@ -43,7 +43,8 @@ class HostedMemoryTest {
     private final RunLoop loop = new RunLoop(time.createWorker(), () -> 0);
     private final SharedBudget budget = new SharedBudget(7 * ENTRY_BYTES);
     private final HostedMemory memory = new HostedMemory(
-            new HostShare(budget.account(), budget.account(), budget.account(), () -> ENTRY_BYTES, new Searches()), loop);
+            new HostShare(budget.account(), budget.account(), budget.account(), () -> ENTRY_BYTES, new Searches()),
+            loop);
     private final List<Ready> readies = new ArrayList<>();
 
     @BeforeEach
@@ -80,7 +81,8 @@ class HostedMemoryTest {
         for (Ready ready : List.copyOf(readies)) {
             Write write = ready.write();
             if (write != null) {
-                Mono<Void> append = log.append("default", HardState.newBuilder().setTerm(1).build(), write.entries());
+                Mono<Void> append =
+                        log.append("default", HardState.newBuilder().setTerm(1).build(), write.entries());
                 StepVerifier.create(append)
                         .then(() -> time.advanceTimeBy(Duration.ofSeconds(1)))
                         .expectComplete()
