@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Whole nodes, with their real runtime, on one thread and virtual time: a seed gives one run. */
@@ -51,8 +49,7 @@ public final class VirtualCluster {
     private boolean first;
     private int wantedVersion = Integer.MAX_VALUE;
     private final Map<String, Integer> priorities = new HashMap<>();
-    private final Map<String, Duration> restoreTimes = new HashMap<>();
-    private final Map<String, Duration> applyDelays = new HashMap<>();
+    private final Slowness slowness = new Slowness();
     private final Map<String, Integer> starts = new HashMap<>();
     private final Map<String, Duration> clocks = new HashMap<>();
     private final List<Member> members = new ArrayList<>();
@@ -93,22 +90,8 @@ public final class VirtualCluster {
         return this;
     }
 
-    /** From now on the node's state machine takes so long to restore a snapshot. */
-    public void restoresIn(String id, Duration duration) {
-        restoreTimes.put(id, duration);
-    }
-
-    /** The node's apply thread begins each turn so much later. Call it before the node's start, with zero if need be. */
-    public VirtualCluster appliesAfter(String id, Duration delay) {
-        applyDelays.put(id, delay);
-        return this;
-    }
-
-    private Scheduler applyThread(String id) {
-        return applyDelays.containsKey(id)
-                ? Schedulers.fromExecutor(task -> time.schedule(
-                        task, Objects.requireNonNull(applyDelays.get(id)).toNanos(), TimeUnit.NANOSECONDS))
-                : time;
+    public Slowness slowness() {
+        return slowness;
     }
 
     /** All nodes, started, with a leader. */
@@ -257,9 +240,7 @@ public final class VirtualCluster {
         Journal journal = new Journal(id);
         journal.version = rules.getOrDefault(id, 1);
         journal.first = first;
-        journal.restoring = Mono.defer(() -> Mono.justOrEmpty(restoreTimes.get(id)))
-                .flatMap(duration -> Mono.delay(duration, time))
-                .then();
+        journal.restoring = slowness.restoring(id, time);
         RaftNode<String, Long> node = create(id, new Machines<>(program(id, journal), partsOf(id)));
         machines.put(id, journal);
         node.closed().subscribe(ending -> journal.ending = ending, failure -> journal.failure = failure);
@@ -291,7 +272,7 @@ public final class VirtualCluster {
                 program,
                 new VirtualNode.Clockwork(
                         time,
-                        applyThread(id),
+                        slowness.applyThread(id, time),
                         time,
                         () -> Instant.ofEpochMilli(time.now(TimeUnit.MILLISECONDS))
                                 .plus(clocks.getOrDefault(id, Duration.ZERO)),

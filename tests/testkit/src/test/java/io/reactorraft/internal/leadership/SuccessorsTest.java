@@ -30,7 +30,7 @@ class SuccessorsTest {
     /** Each test runs with either follower as the bad one, so that no order of the ids passes by luck. */
     private void begin() {
         cluster.network.askPeers();
-        List.of("n1", "n2", "n3").forEach(id -> cluster.appliesAfter(id, Duration.ZERO));
+        List.of("n1", "n2", "n3").forEach(id -> cluster.slowness().appliesAfter(id, Duration.ZERO));
         cluster.started().pass(SECOND);
         Told.of(cluster.node("n1").transferLeadership("n1"));
         cluster.pass(SECOND);
@@ -41,7 +41,7 @@ class SuccessorsTest {
         cluster.kill(id);
         compact();
         cluster.start(id);
-        cluster.restoresIn(id, RESTORE);
+        cluster.slowness().restoresIn(id, RESTORE);
         for (int millis = 0; millis < 5_000 && cluster.log(id).firstIndex() < 20; millis++) {
             cluster.pass(Duration.ofMillis(1));
         }
@@ -60,7 +60,7 @@ class SuccessorsTest {
     }
 
     private void letFallBehind(String id, Duration since) {
-        cluster.appliesAfter(id, RESTORE);
+        cluster.slowness().appliesAfter(id, RESTORE);
         write(cluster, "n1", 0, 100);
         cluster.pass(since);
     }
@@ -138,7 +138,7 @@ class SuccessorsTest {
     @Test
     void aLeaderWhoseStateMachineHaltsKeepsItsTurnUntilAVoterHasCaughtUp() {
         begin();
-        cluster.appliesAfter("n3", RESTORE);
+        cluster.slowness().appliesAfter("n3", RESTORE);
         letFallBehind("n2", SECOND.multipliedBy(3));
         long term = cluster.node("n1").status().leadership().term();
 
@@ -146,7 +146,8 @@ class SuccessorsTest {
         cluster.pass(SECOND.multipliedBy(5));
         assertThat(cluster.node("n1").status().leadership().term()).isEqualTo(term);
 
-        cluster.appliesAfter("n3", Duration.ZERO).pass(RESTORE);
+        cluster.slowness().appliesAfter("n3", Duration.ZERO);
+        cluster.pass(RESTORE);
         assertThat(cluster.node("n3").status().leadership().leading()).isTrue();
     }
 
@@ -267,7 +268,7 @@ class SuccessorsTest {
     void aNewcomerGetsItsVoteOnceItHasRestored() {
         begin();
         compact();
-        cluster.restoresIn("n4", RESTORE);
+        cluster.slowness().restoresIn("n4", RESTORE);
         cluster.join("n4", "host1:7000");
 
         cluster.pass(RESTORE.minusSeconds(1));
