@@ -12,12 +12,14 @@ import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Transport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -50,11 +52,18 @@ final class LocalHost implements RaftHost {
         this.nodes = new HostedNodes(settings.id, transport, settings.maxPendingBytes);
         this.stop = Flux.concatDelayError(
                         nodes.stop(),
-                        Mono.defer(transport::close),
-                        Mono.defer(snapshots::close),
-                        Mono.defer(log::close))
+                        closing("its port", transport::close),
+                        closing("its snapshots", snapshots::close),
+                        closing("its log in " + settings.dataDir, log::close))
                 .then()
                 .cache();
+    }
+
+    private Mono<Void> closing(String what, Supplier<Mono<Void>> close) {
+        Duration patience = RaftConfig.defaults().stopGrace();
+        Mono<Void> late = Mono.error(() -> new IllegalStateException(
+                "host '" + settings.id + "' has stopped, but " + what + " has not closed within " + patience.toSeconds() + " s"));
+        return Mono.defer(close).timeout(patience, late, RaftSchedulers.timers());
     }
 
     @Override

@@ -55,6 +55,10 @@ public interface RaftHost {
      */
     Mono<Void> reuse(String groupId);
 
-    /** Stops all nodes, each of which hands its leadership over. Then closes the port and the files, and ends the threads. Idempotent. */
+    /**
+     * Stops all nodes, each of which hands its leadership over. Then closes the port and the files, and ends the threads. Idempotent.
+     *
+     * <p>Signals an {@link IllegalStateException} if the port or a store has not closed after 8 s, as with a disk that hangs.
+     */
     Mono<Void> stop();
 }

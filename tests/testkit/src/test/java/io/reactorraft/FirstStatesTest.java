@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -141,7 +142,7 @@ class FirstStatesTest {
 
     private static StartRefusedException refusal(Told<Void> started) {
         assertThat(started.error()).hasCauseInstanceOf(StartRefusedException.class);
-        return (StartRefusedException) started.error().getCause();
+        return (StartRefusedException) Objects.requireNonNull(started.error().getCause());
     }
 
     @Test

@@ -61,6 +61,9 @@ public final class FileSnapshotStore implements SnapshotStore {
     private static final Logger log = LoggerFactory.getLogger(FileSnapshotStore.class);
     private static final int BUFFERS_IN_FLIGHT = 4;
 
+    /** Other groups may need a place in order to start. */
+    private static final long IDLE_READER_MILLIS = 1_000;
+
     private final SnapshotConfig config;
     private final Disk disk;
     private final Set<AutoCloseable> streams = ConcurrentHashMap.newKeySet();
@@ -269,7 +272,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         return stream(store, new Turn(true), open, (reader, turn) -> chunks(store, reader, turn), file -> file::close);
     }
 
-    /** A subscriber that takes nothing for {@code maxWait} loses its place until it goes on: its {@code restore} may block for good. */
+    /** A subscriber that takes nothing for a while loses its place until it goes on: its {@code restore} may block for good. */
     private Flux<ByteBuffer> chunks(Opened store, SnapshotReader reader, Turn turn) {
         Disposable.Swap patience = Disposables.swap();
         Mono<List<ByteBuffer>> next = run(store.thread, () -> {
@@ -280,7 +283,7 @@ public final class FileSnapshotStore implements SnapshotStore {
                 patience.update(RaftSchedulers.timers()
                         .schedule(
                                 () -> cleanUp(store, () -> places.free(turn)).subscribe(),
-                                config.maxWait().toMillis(),
+                                Math.min(config.maxWait().toMillis(), IDLE_READER_MILLIS),
                                 TimeUnit.MILLISECONDS));
             }
             return buffers;

@@ -143,10 +143,13 @@ class LogBudgetTest {
         List<String> groups = groups(3);
         disk.fillAfter(4);
         assertThatThrownBy(() -> write(groups, 100, ENTRY)).isInstanceOf(DiskFullException.class);
+        List<Path> full = Logs.segments(directory);
+        assertThat(full).hasSizeGreaterThan(2);
 
         obey(groups);
 
-        assertThat(Logs.segments(directory)).hasSize(1);
+        // The last segment keeps its entries, and the log may begin the next one as soon as there is room.
+        assertThat(Logs.segments(directory)).doesNotContainAnyElementsOf(full.subList(0, full.size() - 1));
     }
 
     @Test

@@ -136,7 +136,7 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
                 .subscribeOn(instance.threads().apply())
                 .then();
         return instance.briefly(
-                machines.calls().close(instance.lifecycle()::why).then(idle));
+                machines.calls().close(instance.lifecycle()::why, instance.threads().timers()).then(idle));
     }
 
     /** Ends the present membership in order, and all streams. Never fails. */

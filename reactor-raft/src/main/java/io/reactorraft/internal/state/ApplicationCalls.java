@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * The gate between a node and its state machines, which the stop closes. A program closes its database after the stop, and a call that
@@ -100,19 +101,20 @@ public final class ApplicationCalls {
 
     /**
      * Closes the gate at once, and has the state machines release what they have captured. The result completes when no counted call runs
-     * any more. Never fails.
+     * any more. Never fails. A release may block, so it goes by way of {@code timers} to a thread that may block.
      */
-    public Mono<Void> close(Supplier<? extends RaftException> why) {
+    public Mono<Void> close(Supplier<? extends RaftException> why, Scheduler timers) {
         running.incrementAndGet();
         refusal = why;
-        RaftSchedulers.offTimers().schedule(() -> {
+        Runnable release = () -> {
             try {
                 closing.tryEmitEmpty();
                 takeUnread().forEach(CapturedFlux::giveUp);
             } finally {
                 leave();
             }
-        });
+        };
+        timers.schedule(() -> RaftSchedulers.offTimers().schedule(release));
         return idle.asMono();
     }
 

@@ -22,7 +22,6 @@ import reactor.util.concurrent.Queues;
 final class LoopThread implements Scheduler {
     private final Scheduler own;
     private final Supplier<@Nullable Executor> lent;
-    private final Disposable ending;
     private final Executor whenDue;
     private final Queue<Runnable> tasks =
             Queues.<Runnable>unboundedMultiproducer().get();
@@ -31,24 +30,19 @@ final class LoopThread implements Scheduler {
 
     /** {@code lent} answers the transport's thread, or null while it lends none. */
     LoopThread(Scheduler own, Supplier<@Nullable Executor> lent) {
-        this(own, lent, own, Runnable::run);
+        this(own, lent, Runnable::run);
     }
 
-    private LoopThread(Scheduler own, Supplier<@Nullable Executor> lent, Disposable ending, Executor whenDue) {
+    /** A delayed task that is due goes through {@code whenDue}. */
+    LoopThread(Scheduler own, Supplier<@Nullable Executor> lent, Executor whenDue) {
         this.own = own;
         this.lent = lent;
-        this.ending = ending;
         this.whenDue = whenDue;
-    }
-
-    /** A loop on a thread that other loops use too. Disposing of the loop leaves that thread running. A delayed task that is due goes through {@code whenDue}. */
-    static LoopThread sharing(Scheduler shared, Supplier<@Nullable Executor> lent, Executor whenDue) {
-        return new LoopThread(shared, lent, Disposables.single(), whenDue);
     }
 
     /** Another loop on the same own thread. */
     LoopThread borrowing(Supplier<@Nullable Executor> other) {
-        return new LoopThread(own, other, ending, whenDue);
+        return new LoopThread(own, other, whenDue);
     }
 
     @Override
@@ -79,12 +73,12 @@ final class LoopThread implements Scheduler {
 
     @Override
     public void dispose() {
-        ending.dispose();
+        own.dispose();
     }
 
     @Override
     public boolean isDisposed() {
-        return ending.isDisposed();
+        return own.isDisposed();
     }
 
     /** The work is left out if its task is disposed before its turn comes. */

@@ -212,9 +212,13 @@ public final class NodeCrew {
         }
     }
 
-    /** A duty runs one task at a time, so more threads than duties would have nothing to do. */
+    /**
+     * A duty runs one task at a time, so more threads than duties would have nothing to do. A thread that still hangs in a task of a node
+     * that has stopped does not count.
+     */
     private synchronized boolean addThreads(int wanted) {
-        int added = Math.min(wanted, duties.get() - threads.size());
+        long usable = threads.stream().filter(worker -> !worker.isLeftBehind()).count();
+        long added = Math.min(wanted, duties.get() - usable);
         for (int i = 0; i < added; i++) {
             CrewThread worker = new CrewThread(name + "-" + ++made, true);
             threads.add(worker);
@@ -283,6 +287,11 @@ public final class NodeCrew {
 
         NodeCrew crew() {
             return NodeCrew.this;
+        }
+
+        boolean isLeftBehind() {
+            Duty now = duty;
+            return now != null && now.isDisposed();
         }
 
         boolean isLate() {

@@ -47,7 +47,8 @@ public final class SharedThreads implements Disposable {
     /** The threads of one more node. {@code needsOneThread}: see {@link StateMachine#needsOneThread}. */
     public NodeThreads ofNode(String name, @Nullable Scheduler signals, boolean needsOneThread) {
         Loop shared = loops.get(Math.floorMod(placed.getAndIncrement(), loops.size()));
-        Scheduler loop = LoopThread.sharing(shared.thread, transport::loopThread, shared.timers);
+        // The loop does not end with the node: if it is late, it must still take the node off the shared transport.
+        Scheduler loop = new LoopThread(shared.thread, transport::loopThread, shared.timers);
         Scheduler apply = needsOneThread ? new NodeThread("raft-apply-" + name, true) : crew.duty(true);
         Scheduler tell = signals == null ? crew.duty(false) : signals;
         return new NodeThreads(
@@ -55,7 +56,7 @@ public final class SharedThreads implements Disposable {
                 apply,
                 tell,
                 RaftSchedulers.timers(),
-                signals == null ? Disposables.composite(loop, apply, tell) : Disposables.composite(loop, apply),
+                signals == null ? Disposables.composite(apply, tell) : apply,
                 InstantSource.system(),
                 System::nanoTime,
                 seeds.nextLong());

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +73,27 @@ class GrowingCrewTest {
 
         assertThat(ended.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(interrupted).containsExactly(1);
+    }
+
+    @Test
+    void threadsThatHangInDutiesThatHaveEndedLeaveOtherDutiesTheirThreads() throws InterruptedException {
+        List<Scheduler> hanging = duties.subList(2, 6);
+        CountDownLatch begun = new CountDownLatch(hanging.size());
+        Semaphore release = new Semaphore(0);
+        hanging.forEach(duty -> duty.schedule(() -> {
+            begun.countDown();
+            release.acquireUninterruptibly();
+        }));
+        assertThat(begun.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        duties.subList(2, DUTIES).forEach(Scheduler::dispose);
+        CountDownLatch served = new CountDownLatch(2);
+
+        for (int task = 0; task < 2; task++) { // they block, so that a spare thread which is still there cannot serve both
+            duties.get(task).schedule(() -> waitForAll(served));
+        }
+
+        assertThat(served.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        release.release(hanging.size());
     }
 
     private void waitForAll(CountDownLatch begun) {

@@ -31,6 +31,12 @@ class SharedBudgetTest {
     }
 
     @Test
+    void anAppendThatIsLargerThanTheBudgetIsTakenAlone() {
+        assertThat(budget.account().reserve(1_500)).isTrue();
+        assertThat(budget.account().reserve(1)).isFalse();
+    }
+
+    @Test
     void aGroupThatEndsGivesAllBackOnce() {
         SharedBudget.Account ended = budget.account();
         int held = fill(ended);
