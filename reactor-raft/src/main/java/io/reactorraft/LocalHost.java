@@ -61,8 +61,8 @@ final class LocalHost implements RaftHost {
 
     private Mono<Void> closing(String what, Supplier<Mono<Void>> close) {
         Duration patience = RaftConfig.defaults().stopGrace();
-        Mono<Void> late = Mono.error(() -> new IllegalStateException(
-                "host '" + settings.id + "' has stopped, but " + what + " has not closed within " + patience.toSeconds() + " s"));
+        Mono<Void> late = Mono.error(() -> new IllegalStateException("host '" + settings.id + "' has stopped, but "
+                + what + " has not closed within " + patience.toSeconds() + " s"));
         return Mono.defer(close).timeout(patience, late, RaftSchedulers.timers());
     }
 

@@ -13,6 +13,7 @@ import io.reactorraft.wal.internal.files.SystemErrors;
 import io.reactorraft.wal.internal.groups.DeletedGroups;
 import io.reactorraft.wal.internal.groups.GroupLog;
 import io.reactorraft.wal.internal.groups.GroupLogs;
+import io.reactorraft.wal.internal.groups.HolderWatch;
 import io.reactorraft.wal.internal.groups.Holding;
 import java.nio.file.Path;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.StartRefusedException.Kind;
 import io.reactorraft.wal.fixtures.OtherJvm;
+import io.reactorraft.wal.internal.files.CloseStores;
 import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,6 +9,7 @@ import io.reactorraft.spi.DiskFullException;
 import io.reactorraft.spi.LogStore.Holder;
 import io.reactorraft.wal.fixtures.FickleDisk;
 import io.reactorraft.wal.internal.files.Disk;
+import io.reactorraft.wal.internal.groups.HolderWatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -37,7 +37,8 @@ public final class SharedBudget {
                 return true; // the node has ended, and refuses the work with that reason
             }
             long freeBefore = limit - used.getAndAdd(bytes);
-            if (held + bytes > freeBefore && freeBefore < limit) { // a leader may send more at once than the whole budget
+            if (held + bytes > freeBefore
+                    && freeBefore < limit) { // a leader may send more at once than the whole budget
                 used.addAndGet(-bytes);
                 return false;
             }

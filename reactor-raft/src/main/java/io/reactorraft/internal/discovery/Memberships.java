@@ -135,8 +135,9 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         Mono<Void> idle = Mono.fromRunnable(() -> {})
                 .subscribeOn(instance.threads().apply())
                 .then();
-        return instance.briefly(
-                machines.calls().close(instance.lifecycle()::why, instance.threads().timers()).then(idle));
+        return instance.briefly(machines.calls()
+                .close(instance.lifecycle()::why, instance.threads().timers())
+                .then(idle));
     }
 
     /** Ends the present membership in order, and all streams. Never fails. */

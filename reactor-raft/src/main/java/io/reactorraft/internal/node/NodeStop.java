@@ -85,7 +85,10 @@ final class NodeStop {
         // The state machines of a self-managing group go on to the next membership.
         Mono<Void> read = node.settings().isSelfManaged()
                 ? Mono.empty()
-                : parts.applier().machines().calls().close(lifecycle::why, node.threads().timers());
+                : parts.applier()
+                        .machines()
+                        .calls()
+                        .close(lifecycle::why, node.threads().timers());
         Duration patience = patience(begun, 1, 0);
         Runnable showCall = () -> LOG.warn(
                 "{} stops while this call runs: {}",

@@ -7,7 +7,6 @@ import io.reactorraft.RaftStatus;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
-import io.reactorraft.internal.context.WarningTurns;
 import io.reactorraft.internal.directory.Configurations;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.MemberDirectory;
@@ -40,7 +39,6 @@ import reactor.core.publisher.Flux;
  */
 public final class PeerWatch {
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatch.class);
-    private static final WarningTurns NO_LEADER = new WarningTurns();
 
     private final NodeContext node;
     private final NodeSettings settings;
@@ -340,7 +338,8 @@ public final class PeerWatch {
                         new Alarm(Alarm.Kind.TWO_GROUPS, "two groups run under one name: " + refusal.reason())));
         if (!now.isEmpty() && !now.equals(alarms)) {
             now.stream()
-                    .filter(alarm -> alarm.kind() != Alarm.Kind.NO_LEADER || NO_LEADER.take(settings, node.nanoTime()))
+                    .filter(alarm ->
+                            alarm.kind() != Alarm.Kind.NO_LEADER || WithoutLeader.mayLog(settings, node.nanoTime()))
                     .forEach(alarm -> LOG.error("{} {}", settings.logPrefix(), alarm.message()));
         }
         alarms = List.copyOf(now);

@@ -1,6 +1,8 @@
 package io.reactorraft.internal.peers;
 
 import io.reactorraft.Alarm;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.WarningTurns;
 import java.time.Duration;
 import java.util.List;
 
@@ -12,6 +14,7 @@ import java.util.List;
  */
 final class WithoutLeader {
     private static final int PATIENCE_TIMEOUTS = 5;
+    private static final WarningTurns TURNS = new WarningTurns();
 
     private final Duration patience;
     private boolean lasts;
@@ -20,6 +23,11 @@ final class WithoutLeader {
     WithoutLeader(Duration electionTimeout) {
         Duration elections = electionTimeout.multipliedBy(PATIENCE_TIMEOUTS);
         this.patience = elections.compareTo(LostMajority.PATIENCE) > 0 ? elections : LostMajority.PATIENCE;
+    }
+
+    /** Whether this node may log the alarm. All groups of a process lose their leaders together, so one of them speaks for all. */
+    static boolean mayLog(NodeSettings node, long nowNanos) {
+        return TURNS.take(node, nowNanos);
     }
 
     /** Once a tick. */

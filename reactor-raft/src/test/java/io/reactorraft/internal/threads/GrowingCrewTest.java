@@ -88,7 +88,9 @@ class GrowingCrewTest {
         duties.subList(2, DUTIES).forEach(Scheduler::dispose);
         CountDownLatch served = new CountDownLatch(2);
 
-        for (int task = 0; task < 2; task++) { // they block, so that a spare thread which is still there cannot serve both
+        for (int task = 0;
+                task < 2;
+                task++) { // they block, so that a spare thread which is still there cannot serve both
             duties.get(task).schedule(() -> waitForAll(served));
         }
 

@@ -97,7 +97,7 @@ class SharedLogBoundsTest {
 
         RaftNode<byte[], Long> refused = host.group("tenant-7", new Counter()).build();
         assertThatThrownBy(() -> refused.start().block(LONG))
-                .isInstanceOf(StartRefusedException.class)
+                .hasCauseInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("tenant-7 was deleted");
 
         refused.stop().then(host.reuse("tenant-7")).block(LONG);

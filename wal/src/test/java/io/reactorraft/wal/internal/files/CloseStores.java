@@ -1,12 +1,15 @@
-package io.reactorraft.wal;
+package io.reactorraft.wal.internal.files;
 
+import io.reactorraft.wal.ChronicleLogStore;
+import io.reactorraft.wal.FileSnapshotStore;
+import io.reactorraft.wal.Logs;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import reactor.core.publisher.Flux;
 
 /** A program that uses a log and a snapshot store, closes them, and tells which threads keep it from ending. */
-final class CloseStores {
+public final class CloseStores {
     private CloseStores() {}
 
     public static void main(String[] directory) {

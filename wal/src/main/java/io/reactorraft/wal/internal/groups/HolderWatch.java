@@ -1,8 +1,6 @@
-package io.reactorraft.wal;
+package io.reactorraft.wal.internal.groups;
 
 import io.reactorraft.spi.LogStore.Holder;
-import io.reactorraft.wal.internal.groups.GroupLog;
-import io.reactorraft.wal.internal.groups.Holding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,16 +20,16 @@ import reactor.core.Disposable;
  *
  * <p>Thread-safe. Every node asks at every tick, so the groups are looked at once a second, by whoever comes first.
  */
-final class HolderWatch {
+public final class HolderWatch {
     private static final Logger log = LoggerFactory.getLogger(HolderWatch.class);
 
     /** For how long a group may hold the log. */
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    public static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** The same for a group without a node, if the log has grown by {@link #GROWN_SEGMENTS} meanwhile. */
-    static final Duration PATIENCE_WHILE_GROWING = Duration.ofSeconds(10);
+    public static final Duration PATIENCE_WHILE_GROWING = Duration.ofSeconds(10);
 
-    static final int GROWN_SEGMENTS = 4;
+    public static final int GROWN_SEGMENTS = 4;
 
     private static final long NANOS_BETWEEN_LOOKS = Duration.ofSeconds(1).toNanos();
 
@@ -46,14 +44,14 @@ final class HolderWatch {
     /** When a group was first seen without a node, or with a node and beyond the budget, and what the group kept then. */
     private record Since(long nanos, long keptBytes, boolean hasNode) {}
 
-    HolderWatch(long segmentBytes, LongSupplier nanoTime) {
+    public HolderWatch(long segmentBytes, LongSupplier nanoTime) {
         this.segmentBytes = segmentBytes;
         this.nanoTime = nanoTime;
         this.nextLookNanos = nanoTime.getAsLong();
     }
 
     /** See {@link io.reactorraft.spi.LogStore#attach}. */
-    Disposable attach(String groupId) {
+    public Disposable attach(String groupId) {
         nodes.merge(groupId, 1, Integer::sum);
         AtomicBoolean isAttached = new AtomicBoolean(true);
         return () -> {
@@ -63,12 +61,12 @@ final class HolderWatch {
         };
     }
 
-    boolean hasNode(String groupId) {
+    public boolean hasNode(String groupId) {
         return nodes.containsKey(groupId);
     }
 
     /** See {@link io.reactorraft.spi.LogStore#holders}. */
-    List<Holder> holders(List<GroupLog> groups) {
+    public List<Holder> holders(List<GroupLog> groups) {
         long now = nanoTime.getAsLong();
         if (now - nextLookNanos >= 0 && isLooking.compareAndSet(false, true)) {
             try {
