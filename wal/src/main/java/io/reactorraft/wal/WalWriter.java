@@ -61,6 +61,7 @@ final class WalWriter implements AutoCloseable {
     private int headBytes;
     private long sealedBytes;
     private long writingNanos;
+    private boolean hasRolled;
 
     WalWriter(LogOpening.Wiring wiring, SegmentWriter writer, WalMark mark, SegmentStart owner, Recovery.Result found) {
         this.config = wiring.config();
@@ -236,6 +237,10 @@ final class WalWriter implements AutoCloseable {
         writingNanos = 0; // or writes that nobody waits for would count for the next sync
         unshown.forEach(Runnable::run);
         unshown.clear();
+        if (hasRolled) { // the last entries of the full segment were not shown when it ended
+            hasRolled = false;
+            retention.review(segments);
+        }
         writer.prepareNext();
         measure();
     }
@@ -372,6 +377,7 @@ final class WalWriter implements AutoCloseable {
         flush();
         sync();
         writer.roll();
+        hasRolled = true;
         head();
         sync(); // the records after it then prove that it was durable, as it has no repair note
     }

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
@@ -137,20 +138,18 @@ class LogBudgetTest {
         assertThat(store.view("quiet").lastIndex()).isEqualTo(3);
     }
 
-    @Test
+    /** Whether the last entries of a segment are in one batch with its end differs from run to run. */
+    @RepeatedTest(10)
     void aDiskThatIsSmallerThanTheBudgetAsksForSnapshotsWhenItIsFull() throws IOException {
         FickleDisk disk = new FickleDisk();
         open(CONFIG, LogBudget.of(CONFIG), disk);
         List<String> groups = groups(3);
         disk.fillAfter(4);
         assertThatThrownBy(() -> write(groups, 100, ENTRY)).isInstanceOf(DiskFullException.class);
-        List<Path> full = Logs.segments(directory);
-        assertThat(full).hasSizeGreaterThan(2);
 
         obey(groups);
 
-        // The last segment keeps its entries, and the log may begin the next one as soon as there is room.
-        assertThat(Logs.segments(directory)).doesNotContainAnyElementsOf(full.subList(0, full.size() - 1));
+        assertThat(Logs.segments(directory)).hasSize(1);
     }
 
     @Test
