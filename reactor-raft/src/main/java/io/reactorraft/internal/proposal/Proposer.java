@@ -43,7 +43,7 @@ public final class Proposer<C, R> {
      * @throws RuntimeException the codec's, or {@link RaftException.Rejected} if it is too large
      */
     Payload draft(C command) {
-        ByteString encoded = ByteString.copyFrom(machine.commands().encodeCommand(command));
+        ByteString encoded = encode(command);
         if (encoded.size() + EntryLimit.OVERHEAD_BYTES > largestEntryBytes) {
             throw new RaftException.Rejected("the command has " + encoded.size()
                     + " bytes, and the log of this node holds entries of at most " + largestEntryBytes + " bytes");
@@ -56,23 +56,33 @@ public final class Proposer<C, R> {
         return machine.draft(encoded);
     }
 
+    /**
+     * A node that stops calls no codec any more. Its proposal goes on without a command, and is refused like every other one. An error from
+     * here would pass by a session, which knows that an earlier try may have been applied.
+     */
+    private ByteString encode(C command) {
+        try {
+            return ByteString.copyFrom(machine.commands().encodeCommand(command));
+        } catch (RaftException.Stopped stopped) {
+            if (node.lifecycle().state().compareTo(Lifecycle.State.STOPPING) < 0) {
+                throw stopped;
+            }
+            return ByteString.EMPTY;
+        }
+    }
+
     /** Each subscription proposes one entry. */
     public Mono<Applied<R>> propose(C command) {
         return Mono.create(sink -> {
             Payload draft;
             try {
-                draft = hasEnded() ? machine.draft(ByteString.EMPTY) : draft(command);
+                draft = draft(command);
             } catch (RuntimeException unwritable) {
                 node.signals().post(() -> sink.error(unwritable));
                 return;
             }
             submit(draft, sink);
         });
-    }
-
-    /** A node that has ended calls no codec. It refuses and traces a proposal as ever, whatever that holds. */
-    private boolean hasEnded() {
-        return node.lifecycle().state() == Lifecycle.State.CLOSED;
     }
 
     /** Has the group pass over the entry at which its appliers halted. */

@@ -28,6 +28,11 @@ class ReplicatedStateTest {
     }
 
     @Test
+    void aSessionsRetryOnAStoppedNodeIsNotToldThatNothingWasApplied() {
+        check(1_021, 1_021);
+    }
+
+    @Test
     @Tag("campaign")
     void replicasAgreeOverManySeeds() {
         int seeds = Campaigns.share(1_000, 1);
