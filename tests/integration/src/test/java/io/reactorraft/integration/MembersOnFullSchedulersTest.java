@@ -72,11 +72,15 @@ class MembersOnFullSchedulersTest {
         Running leader = members.get(0);
         List<Running> others = List.copyOf(members.subList(1, 3));
 
-        // The voters are shown while the change is still joint, and until its end the first member is needed for a majority.
+        // The voters are shown while the change is still joint, and until its end the first member is needed for a
+        // majority.
         for (int write = 0; write < 2; write++) {
             leader.node.propose("0=before").retryWhen(PATIENTLY).block(SOON);
         }
-        others.forEach(each -> each.node.readIndex(Consistency.LINEARIZABLE).retryWhen(PATIENTLY).block(SOON));
+        others.forEach(each -> each.node
+                .readIndex(Consistency.LINEARIZABLE)
+                .retryWhen(PATIENTLY)
+                .block(SOON));
 
         leader.transport.close().block(SOON); // it cannot hand over
         for (int row = 0; row < ROWS; row++) {
