@@ -1,5 +1,8 @@
 package io.reactorraft;
 
+import io.reactorraft.stream.GapException;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -313,4 +316,46 @@ public interface RaftNode<C, R> {
      * before the subscription. For state that may be read on other threads.
      */
     Mono<Long> readIndex(Consistency consistency);
+
+    /**
+     * Emits the commands that took effect after a position: exactly those for which {@link StateMachine#apply} returned, in order, each
+     * once this node has applied it. Works on any member, with a position of any member. So it lacks rejected and skipped commands, the
+     * retries of a session, and the commands of parts. The indices have holes.
+     *
+     * <p>The commands are read from the log as they are requested, so a slow subscriber has no queue and delays nobody. Subscribers may get
+     * the same command object, and must not change it. The stream waits for {@link #ready}, and for a position that this node has yet to
+     * reach. It never completes.
+     *
+     * <p>Errors: {@link GapException} if commands may be missing or were undone; {@link RaftException.Stopped} if the node ends or its
+     * state machine halts; {@link RaftException.NotLeader} if it is quarantined ({@link Alarm.Kind#TWO_HISTORIES}); {@link
+     * RaftException.Overloaded} if too many streams are open. After a {@link RaftException}, go on from the same position, here or on another
+     * member.
+     */
+    default Flux<Committed<C>> committed(Position after) {
+        return Flux.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
+    }
+
+    /**
+     * As {@link #read(Supplier)}, with the position at which the query ran. {@link #committed} goes on from there. A null result of the
+     * query is a null value.
+     */
+    default <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
+        return Mono.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
+    }
+
+    /**
+     * Reads this node's state once it has reached a position, without asking the leader. With the position of its last write or read, a
+     * client sees its own writes on any member, and never sees an older state. It may not see later writes of others.
+     *
+     * <p>Errors: {@link GapException} if the position is of another history, or may have been undone; {@link RaftException.Overloaded} if
+     * this node does not reach the position within {@link RaftConfig#requestTimeout}. Otherwise as a {@link Consistency#STALE} read.
+     */
+    default <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
+        return Mono.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
+    }
+
+    /** As {@link #propose}. Emits the result of the state machine with the position of the command. */
+    default Mono<Positioned<R>> proposeAt(C command) {
+        return Mono.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
+    }
 }

@@ -1,5 +1,7 @@
 package io.reactorraft;
 
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,4 +46,25 @@ public interface RaftPart<S extends StateMachine<C, R>, C, R> {
 
     /** As {@link #read(Function)}, with the given consistency. */
     <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query);
+
+    /** As {@link RaftNode#committed}, for the commands of this part. All parts of a group share their positions. */
+    default Flux<Committed<C>> committed(Position after) {
+        return Flux.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
+    }
+
+    /** As {@link RaftNode#readAt(Supplier)}. The query gets the state machine of this part. */
+    default <T extends @Nullable Object> Mono<Positioned<T>> readAt(Function<? super S, ? extends T> query) {
+        return Mono.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
+    }
+
+    /** As {@link RaftNode#readAt(Position, Supplier)}. The query gets the state machine of this part. */
+    default <T extends @Nullable Object> Mono<Positioned<T>> readAt(
+            Position atLeast, Function<? super S, ? extends T> query) {
+        return Mono.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
+    }
+
+    /** As {@link RaftNode#proposeAt}. */
+    default Mono<Positioned<R>> proposeAt(C command) {
+        return Mono.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
+    }
 }

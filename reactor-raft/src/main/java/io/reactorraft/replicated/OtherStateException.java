@@ -4,8 +4,16 @@ package io.reactorraft.replicated;
 public final class OtherStateException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
+    private final long passedOver;
+
     OtherStateException(long passedOver) {
         super("the group passes over index " + passedOver
                 + ", which was applied here: the state of this member differs, replace it");
+        this.passedOver = passedOver;
+    }
+
+    /** The index of that entry. */
+    public long passedOver() {
+        return passedOver;
     }
 }

@@ -101,7 +101,11 @@ public enum Metric {
     /** With a store: one call of this instance that the store answered. */
     STORE_CALL_DURATION(Kind.TIMER),
     /** With a store: calls of this instance that failed, or got no answer in time. */
-    STORE_CALL_FAILURES(Kind.COUNTER);
+    STORE_CALL_FAILURES(Kind.COUNTER),
+    /** Subscriptions to the committed commands. */
+    STREAMS_OPEN(Kind.GAUGE),
+    /** Applied entries that the slowest of these subscriptions has yet to pass, counted from its next command. */
+    STREAMS_LAG(Kind.GAUGE);
 
     private final Kind kind;
 

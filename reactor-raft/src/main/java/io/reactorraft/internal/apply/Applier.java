@@ -322,7 +322,11 @@ public final class Applier<C, R> {
 
     /** Captures the state; null if there is none to capture just now. Apply thread. */
     public ReplicatedState.@Nullable Captured capture() {
-        return mayCapture() && !isRewound() && cutOff == null ? state.capture(settings.groupId()) : null;
+        if (!mayCapture() || isRewound() || cutOff != null) {
+            return null;
+        }
+        state.effects().forgetBefore(node.services().log().view(node.groupId()).firstIndex());
+        return state.capture(settings.groupId());
     }
 
     /** Runs the task between two batches. */

@@ -144,6 +144,9 @@ public final class EntryApplication<R> {
             default -> {}
         }
         RaftException refused = shared.apply(payload, index);
+        if (payload.getSkippedIndex() > 0 && payload.getSkippedIndex() < index) {
+            state.effects().skipped(payload.getSkippedIndex(), index);
+        }
         if (refused != null) {
             proposals.fail(entry, refused);
         }
@@ -165,7 +168,9 @@ public final class EntryApplication<R> {
             part = name;
         }
         int version = state.commandComes(name);
-        return apply(machines.of(payload), entry, payload, version);
+        R result = apply(machines.of(payload), entry, payload, version);
+        state.effects().applied(name, entry.getIndex(), payload.getTimeMillis(), shared.timeMillis(), version);
+        return result;
     }
 
     private <T> R apply(Machine<T, R> machine, Entry entry, Payload payload, int version) {

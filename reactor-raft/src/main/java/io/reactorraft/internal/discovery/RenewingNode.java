@@ -1,6 +1,7 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
@@ -19,6 +20,8 @@ import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.standalone.NoTransport;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -223,5 +226,25 @@ public final class RenewingNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Long> readIndex(Consistency consistency) {
         return requests.mono(member -> member.readIndex(consistency));
+    }
+
+    @Override
+    public Flux<Committed<C>> committed(Position after) {
+        return own.committed(after);
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
+        return own.readAt(state -> query.get());
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
+        return own.readAt(atLeast, state -> query.get());
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return own.proposeAt(command);
     }
 }

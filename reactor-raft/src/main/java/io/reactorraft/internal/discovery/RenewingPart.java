@@ -1,12 +1,16 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,5 +68,29 @@ final class RenewingPart<S extends StateMachine<C, R>, C, R> implements RaftPart
     @Override
     public <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query) {
         return requests.mono(member -> of(member).<T>read(consistency, query));
+    }
+
+    @Override
+    public Flux<Committed<C>> committed(Position after) {
+        return Flux.defer(() -> {
+            AtomicLong last = new AtomicLong(after.index());
+            return requests.acrossMembers(member -> of(member).committed(after.at(last.get())))
+                    .doOnNext(command -> last.set(command.index()));
+        });
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Function<? super S, ? extends T> query) {
+        return requests.mono(member -> of(member).<T>readAt(query));
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Function<? super S, ? extends T> query) {
+        return requests.mono(member -> of(member).<T>readAt(atLeast, query));
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return requests.mono(member -> of(member).proposeAt(command));
     }
 }

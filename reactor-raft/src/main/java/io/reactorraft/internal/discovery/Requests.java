@@ -44,6 +44,16 @@ final class Requests<C, R> {
         });
     }
 
+    /** An endless stream of each member in turn. Between two members it waits, and it fails when the node ends. */
+    <T> Flux<T> acrossMembers(Function<LocalNode<C, R>, Flux<T>> stream) {
+        return memberships
+                .ofEachMember(member -> member.hasEnded() ? Flux.empty() : Flux.just(member), Flux.empty())
+                .next()
+                .switchIfEmpty(Mono.error(instance.lifecycle()::why))
+                .flatMapMany(member -> stream.apply(member).onErrorComplete(error -> isEndOf(member, error)))
+                .repeat();
+    }
+
     /** Null if no member takes requests. */
     @Nullable
     LocalNode<C, R> serving() {

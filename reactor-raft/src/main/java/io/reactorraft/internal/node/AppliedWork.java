@@ -41,6 +41,7 @@ final class AppliedWork implements ApplyListener {
                         "the applier reports entries up to " + lastIndex + ", which the core has not handed out");
             }
         });
+        parts.streams().wake();
         parts.snapshots().consider();
     }
 
@@ -48,6 +49,7 @@ final class AppliedWork implements ApplyListener {
     @Override
     public void halted(List<Entry> changes, Roster roster, long index) {
         follow(changes, roster, core -> core.configuredUpTo(index));
+        parts.streams().wake();
     }
 
     private void follow(List<Entry> changes, Roster roster, Inbox.Event then) {
@@ -82,6 +84,7 @@ final class AppliedWork implements ApplyListener {
     @Override
     public void restored(SnapshotMetadata snapshot, Roster roster) {
         parts.snapshots().beginsWith(snapshot);
+        parts.streams().wake();
         parts.node().loop().post(core -> {
             parts.configurations().membersChanged(roster);
             parts.configurations().recognise(core);

@@ -1,6 +1,7 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
@@ -29,6 +30,8 @@ import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -223,6 +226,26 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Long> readIndex(Consistency consistency) {
         return parts.reader().read(consistency, index -> index);
+    }
+
+    @Override
+    public Flux<Committed<C>> committed(Position after) {
+        return own.committed(after);
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
+        return own.readAt(state -> query.get());
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
+        return own.readAt(atLeast, state -> query.get());
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return own.proposeAt(command);
     }
 
     /** For the node that runs this one as one of its memberships, as are the methods below. */

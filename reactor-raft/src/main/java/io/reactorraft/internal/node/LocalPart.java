@@ -1,6 +1,7 @@
 package io.reactorraft.internal.node;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
@@ -13,6 +14,10 @@ import io.reactorraft.internal.proposal.PendingProposals;
 import io.reactorraft.internal.proposal.Proposer;
 import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.state.Machine;
+import io.reactorraft.internal.stream.CommitStreams;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,23 +30,25 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     private final NodeContext node;
     private final Reader reader;
     private final LastWork lastWork;
+    private final CommitStreams streams;
+    private final Machine<C, R> machine;
     private final S state;
     private final Proposer<C, R> proposer;
 
-    private LocalPart(NodeComponents<?, ?> parts, S state, Proposer<C, R> proposer) {
+    private LocalPart(NodeComponents<?, ?> parts, Machine<C, R> machine, S state, Proposer<C, R> proposer) {
         this.node = parts.node();
         this.reader = parts.reader();
         this.lastWork = parts.lastWork();
+        this.streams = parts.streams();
+        this.machine = machine;
         this.state = state;
         this.proposer = proposer;
     }
 
     /** The application's own state. */
     static <C, R> RaftPart<?, C, R> ofApplication(NodeComponents<C, R> parts) {
-        StateMachine<?, ?> state = parts.applier().machines().own().state();
-        @SuppressWarnings("unchecked") // the node has these types from it
-        StateMachine<C, R> own = (StateMachine<C, R>) state;
-        return new LocalPart<>(parts, own, parts.proposer());
+        Machine<C, R> own = parts.applier().machines().own();
+        return new LocalPart<>(parts, own, own.state(), parts.proposer());
     }
 
     /** The part whose state machine is of this type. */
@@ -51,7 +58,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
                 (Machine<C, R>) parts.applier().machines().partOf(type).machine();
         PendingProposals<R> proposals = (PendingProposals<R>) parts.proposals();
         return new LocalPart<>(
-                parts, type.cast(machine.state()), new Proposer<>(parts.node(), machine, parts.applier(), proposals));
+                parts, machine, type.cast(machine.state()), new Proposer<>(parts.node(), machine, parts.applier(), proposals));
     }
 
     @Override
@@ -77,5 +84,25 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     @Override
     public <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query) {
         return reader.read(consistency, index -> query.apply(state));
+    }
+
+    @Override
+    public Flux<Committed<C>> committed(Position after) {
+        return streams.committed(machine, Objects.requireNonNull(after));
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Function<? super S, ? extends T> query) {
+        return streams.positions().read(() -> query.apply(state));
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Function<? super S, ? extends T> query) {
+        return streams.positions().read(Objects.requireNonNull(atLeast), () -> query.apply(state));
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return streams.positions().write(propose(command));
     }
 }

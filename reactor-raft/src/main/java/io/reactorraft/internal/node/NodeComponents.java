@@ -20,6 +20,7 @@ import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.snapshot.SnapshotTaker;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.status.NodeStatus;
+import io.reactorraft.internal.stream.CommitStreams;
 
 /**
  * The parts of a node that exist from its construction to its end, and how they are connected. Requests may reach them
@@ -38,6 +39,7 @@ record NodeComponents<C, R>(
         SnapshotTaker snapshots,
         PendingReads reads,
         Reader reader,
+        CommitStreams streams,
         NodeFitness health,
         LeadershipHandover handover,
         TransferRequests transfer,
@@ -55,9 +57,11 @@ record NodeComponents<C, R>(
                 node.threads().wallClock(),
                 node.threads().nanoTime(),
                 () -> applier.view().timeMillis());
-        SnapshotTaker snapshots = new SnapshotTaker(node, applier);
-        PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock, snapshots::logBound);
         PendingReads reads = new PendingReads(node, directory, applier);
+        Reader reader = new Reader(node, applier, reads);
+        CommitStreams streams = new CommitStreams(node, applier, reader);
+        SnapshotTaker snapshots = new SnapshotTaker(node, applier, streams);
+        PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock, snapshots::logBound);
         NodeFitness health = new NodeFitness(node, () -> applier.view().index());
         LeaderWork leaderWork = new LeaderWork(leadership, directory);
         LeadershipHandover handover = new LeadershipHandover(node, directory, health);
@@ -75,7 +79,8 @@ record NodeComponents<C, R>(
                 new Proposer<>(node, machines.own(), applier, proposals),
                 snapshots,
                 reads,
-                new Reader(node, applier, reads),
+                reader,
+                streams,
                 health,
                 handover,
                 new TransferRequests(node, directory, leadership, handover, leaderWork),

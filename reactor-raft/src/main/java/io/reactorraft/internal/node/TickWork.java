@@ -70,6 +70,7 @@ final class TickWork implements RunLoop.Turn {
         parts.snapshots().tick(core);
         parts.proposals().tick();
         parts.reads().tick(core);
+        parts.streams().tick();
         survey.tick(core);
         parts.members().tick(core);
         parts.peers().tick(core);

@@ -48,7 +48,7 @@ public final class PendingReads implements RunLoop.Turn {
     /** Confirmed reads, which wait in the applier. Their time limit is still watched here. */
     private final ArrayDeque<ReadBatch> handedOver = new ArrayDeque<>();
 
-    /** Reads of the local state, which wait only for the apply thread. */
+    /** Reads of the local state, which wait for no other member. */
     private final Queue<ReadBatch> stale =
             Queues.<ReadBatch>unboundedMultiproducer().get();
 
@@ -110,22 +110,28 @@ public final class PendingReads implements RunLoop.Turn {
         count.decrementAndGet();
     }
 
-    /** Takes a read of the local state, unless the group never had that state. */
-    void submitStale(PendingRead read) {
+    /** Why stale reads are refused; null unless the group never had the local state. Any thread. */
+    @Nullable
+    RaftException quarantine() {
+        return isKeptApart ? keptApart() : null;
+    }
+
+    /** Takes a read of the local state from this index on, unless the group never had that state. */
+    void submitStale(PendingRead read, long leastIndex) {
         if (isKeptApart) {
             read.fail(keptApart());
         } else {
-            submitLocal(read);
+            submitLocal(read, leastIndex);
         }
     }
 
     /** Takes a read of the local state, whatever it is worth, with the same limits as the others. */
-    void submitLocal(PendingRead read) {
+    void submitLocal(PendingRead read, long leastIndex) {
         if (applier.readsHeld() >= node.config().maxPendingReads()) {
             read.fail(overloaded());
             return;
         }
-        ReadBatch alone = new ReadBatch(0, List.of(read), node.signals());
+        ReadBatch alone = new ReadBatch(leastIndex, List.of(read), node.signals());
         stale.add(alone);
         RaftException ended = refusal;
         if (ended != null) {

@@ -24,17 +24,29 @@ public final class Reader {
 
     /** A read; {@code query} runs on the apply thread with the applied index. */
     public <T> Mono<T> read(Consistency consistency, LongFunction<? extends @Nullable T> query) {
-        return new Read<T>(consistency, query).assembled();
+        return new Read<T>(consistency, 0, query).assembled();
     }
 
     /** A read of the state that this node has, also where it is quarantined. */
     public <T> Mono<T> inspect(LongFunction<? extends @Nullable T> query) {
-        return new Read<T>(null, query).assembled();
+        return new Read<T>(null, 0, query).assembled();
+    }
+
+    /** A stale read that waits until this index is applied. */
+    public <T> Mono<T> readFrom(long index, LongFunction<? extends @Nullable T> query) {
+        return new Read<T>(Consistency.STALE, index, query).assembled();
+    }
+
+    /** Why the state of this node may not be shown just now; null if it may. */
+    public @Nullable RaftException staleRefusal() {
+        RaftException refused = applier.refusal();
+        return refused == null ? reads.quarantine() : refused;
     }
 
     private <T> void begin(
             CoreSubscriber<? super T> subscriber,
             @Nullable Consistency consistency,
+            long leastIndex,
             LongFunction<? extends @Nullable T> query) {
         QueryRead<T> read = new QueryRead<>(
                 subscriber,
@@ -53,9 +65,9 @@ public final class Reader {
         } else if (!read.begin()) {
             reads.release();
         } else if (consistency == null) {
-            reads.submitLocal(read);
+            reads.submitLocal(read, leastIndex);
         } else if (consistency == Consistency.STALE) {
-            reads.submitStale(read);
+            reads.submitStale(read, leastIndex);
         } else {
             reads.submit(read);
         }
@@ -72,10 +84,12 @@ public final class Reader {
     /** What {@code Mono.create} would do, without its further objects for each read. */
     private final class Read<T> extends Mono<T> {
         private final @Nullable Consistency consistency; // null: whatever this node has
+        private final long leastIndex;
         private final LongFunction<? extends @Nullable T> query;
 
-        Read(@Nullable Consistency consistency, LongFunction<? extends @Nullable T> query) {
+        Read(@Nullable Consistency consistency, long leastIndex, LongFunction<? extends @Nullable T> query) {
             this.consistency = consistency;
+            this.leastIndex = leastIndex;
             this.query = query;
         }
 
@@ -86,7 +100,7 @@ public final class Reader {
 
         @Override
         public void subscribe(CoreSubscriber<? super T> subscriber) {
-            begin(subscriber, consistency, query);
+            begin(subscriber, consistency, leastIndex, query);
         }
     }
 }

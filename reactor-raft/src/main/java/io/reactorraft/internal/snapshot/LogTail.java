@@ -4,14 +4,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Finds the entries before a snapshot that a temporary log keeps for slow followers. It counts bytes, since a number of entries says nothing
- * of the room that they take.
+ * Finds the entries before a snapshot that a log keeps for slow followers or streams. It counts bytes, since a number of entries says
+ * nothing of the room that they take.
  *
  * <p><b>Threads.</b> Any.
  */
 final class LogTail {
 
-    /** What is kept at most, or the size of the snapshot if that is more: beyond that, the snapshot is cheaper to send. */
+    /** What is kept at least. */
     static final long KEPT_BYTES = 3L << 20;
 
     private static final long STEP_BYTES = 256 << 10;
@@ -25,9 +25,9 @@ final class LogTail {
         }
     }
 
-    /** The index up to which the log may go, for a snapshot of this size that was taken after so many bytes. */
-    synchronized long cut(long logBytes, long snapshotBytes) {
-        indexByBytes.headMap(logBytes - Math.max(KEPT_BYTES, snapshotBytes)).clear();
+    /** The index up to which the log may go, if {@code keptBytes} are to stay before a snapshot that was taken after {@code logBytes}. */
+    synchronized long cut(long logBytes, long keptBytes) {
+        indexByBytes.headMap(logBytes - Math.max(KEPT_BYTES, keptBytes)).clear();
         return indexByBytes.isEmpty()
                 ? Long.MAX_VALUE
                 : indexByBytes.firstEntry().getValue();

@@ -13,6 +13,7 @@ import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.stream.CommitStreams;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.DiskFullException;
 import io.reactorraft.spi.Metric;
@@ -57,9 +58,6 @@ import reactor.core.publisher.Sinks;
 public final class SnapshotTaker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
 
-    /** Bytes of the log that are kept for a follower to which a snapshot is on its way. */
-    static final long MAX_KEPT_FOR_TRANSFER_BYTES = 256L << 20;
-
     /** Failures after which the pause is not doubled any more. */
     static final int MOST_DOUBLINGS = 6;
 
@@ -76,6 +74,7 @@ public final class SnapshotTaker {
     private volatile String unreadable = "";
     private final SnapshotAlarm alarm;
     private final SharedLog shared;
+    private final LogHolds holds;
     private final boolean isTemporary;
     private final LogTail tail = new LogTail();
     private volatile long tidiedBytes; // of the log, when the latest snapshot that has shortened it was captured
@@ -98,7 +97,7 @@ public final class SnapshotTaker {
             AtomicReference<@Nullable Long> progressNanos,
             AtomicBoolean isDecided) {}
 
-    public SnapshotTaker(NodeContext node, Applier<?, ?> applier) {
+    public SnapshotTaker(NodeContext node, Applier<?, ?> applier, CommitStreams streams) {
         this.node = node;
         this.settings = node.settings();
         this.services = node.services();
@@ -118,6 +117,7 @@ public final class SnapshotTaker {
                         SnapshotTaker.this.unreadable(snapshot);
                     }
                 });
+        this.holds = new LogHolds(transfers, streams, this::affordableHold);
     }
 
     /** Snapshots on their way to other members, and from them. */
@@ -160,8 +160,9 @@ public final class SnapshotTaker {
 
     /** Takes a snapshot if it is due. After each batch. */
     public void consider() {
+        AppliedView view = applier.view();
+        holds.applied(view.index(), view.logBytes());
         if (isTemporary) {
-            AppliedView view = applier.view();
             tail.applied(view.index(), view.logBytes());
         }
         startIfDue();
@@ -394,10 +395,11 @@ public final class SnapshotTaker {
 
     private Mono<Void> compact(long older, Last newest) {
         long keep = newest.snapshot.getIndex() - settings.config().keepEntries();
-        // No start ever falls back on the older snapshot of a temporary log.
+        // No start ever falls back on the older snapshot of a temporary log. Beyond its own size, a snapshot is cheaper to send.
         long unneeded = isTemporary ? tail.cut(newest.logBytes, newest.snapshot.getSizeBytes()) : older;
         long needed = keepsOthersFiles() ? newest.snapshot.getIndex() : Math.min(unneeded, keep);
-        long upTo = mustMakeRoom() ? newest.snapshot.getIndex() : Math.min(needed, heldForTransfers(newest));
+        long held = holds.compactTo(newest.logBytes);
+        long upTo = mustMakeRoom() ? newest.snapshot.getIndex() : Math.min(needed, held);
         upTo = shared.compactTo(upTo, newest.snapshot.getIndex());
         return upTo > 0 ? services.log().compact(settings.groupId(), upTo) : Mono.empty();
     }
@@ -434,13 +436,9 @@ public final class SnapshotTaker {
         which.givenUp.tryEmitEmpty();
     }
 
-    /** A follower needs the log after the snapshot that it gets, or it would need another snapshot at once. */
-    private long heldForTransfers(Last newest) {
-        SnapshotTransfers.Outgoing oldest = transfers.oldestOutgoing();
-        long most =
-                isTemporary ? Math.min(dueBytes(), MAX_KEPT_FOR_TRANSFER_BYTES / 2) * 2 : MAX_KEPT_FOR_TRANSFER_BYTES;
-        boolean affordable = oldest != null && newest.logBytes - oldest.logBytes() <= most;
-        return oldest == null || !affordable ? Long.MAX_VALUE : oldest.index();
+    /** A temporary log is to stay short. */
+    private long affordableHold() {
+        return isTemporary ? Math.min(dueBytes(), LogHolds.MAX_HELD_BYTES / 2) * 2 : LogHolds.MAX_HELD_BYTES;
     }
 
     private RaftException failed(Throwable failure) {

@@ -2,6 +2,7 @@ package io.reactorraft.internal.state;
 
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.Part;
+import io.reactorraft.replicated.Effects;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.replicated.SharedSettings;
 import java.util.SortedMap;
@@ -19,6 +20,7 @@ import java.util.SortedMap;
  * @param takesCommands whether all members had a state machine before the first command came
  * @param hasCommands whether they had, or commands came all the same
  * @param skippedIndex the latest entry that was passed over; 0: none
+ * @param effects what became of the commands; it grows beyond {@code index} while entries are applied
  */
 public record AppliedView(
         Program program,
@@ -32,7 +34,8 @@ public record AppliedView(
         boolean takesCommands,
         boolean hasCommands,
         long skippedIndex,
-        int openSessions) {
+        int openSessions,
+        Effects effects) {
 
     /** What a later group takes over beside the state machines. */
     public GroupState.Builder withoutMembersAndSessions() {

@@ -12,6 +12,7 @@ import io.reactorraft.proto.MemberList;
 import io.reactorraft.proto.MembershipChange;
 import io.reactorraft.proto.Part;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.replicated.Effects;
 import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.replicated.RuntimeState;
@@ -30,7 +31,7 @@ import reactor.core.scheduler.Scheduler;
  * The whole state of a replica at one index: the application's state machine, the parts beside it, the {@link
  * RuntimeState} and the members ({@link Roster}). A snapshot captures all of it, and replaces all of it.
  *
- * <p>Sessions may be large, and a snapshot's metadata must not be. So sessions are the first bytes of its content.
+ * <p>Sessions and {@link Effects} may be large, and a snapshot's metadata must not be. So they are the first bytes of its content.
  *
  * <p><b>Threads.</b> Apply thread only. Other threads get a {@link #view}.
  */
@@ -46,6 +47,7 @@ public final class ReplicatedState {
     private final PartState application;
     private final RuntimeState runtime = new RuntimeState();
     private final TermStarts terms = new TermStarts();
+    private Effects effects = new Effects(0);
     private Roster roster = Roster.EMPTY;
     private long index;
     private long term;
@@ -72,6 +74,10 @@ public final class ReplicatedState {
         return runtime;
     }
 
+    public Effects effects() {
+        return effects;
+    }
+
     public AppliedView view() {
         return new AppliedView(
                 machines.program(),
@@ -85,7 +91,8 @@ public final class ReplicatedState {
                 runtime.takesCommands(),
                 application.hasCommands() || runtime.takesCommands(),
                 runtime.skippedIndex(),
-                runtime.sessions().size());
+                runtime.sessions().size(),
+                effects);
     }
 
     /** A command is about to be applied to this part. Answers the version of the rules to follow. */
@@ -178,6 +185,7 @@ public final class ReplicatedState {
     /** Passes over the entry, as all replicas do. */
     public void skipped(Entry entry) {
         runtime.skipped(entry.getIndex());
+        effects.passedOver(entry.getIndex());
         follow(entry);
     }
 
@@ -189,8 +197,11 @@ public final class ReplicatedState {
         group.getPartsBuilderList()
                 .forEach(part -> part.setStateVersion(Math.max(
                         part.getVersion(), machines.part(part.getName(), 0).wantedVersion())));
-        GroupState sessions =
-                GroupState.newBuilder().addAllSessions(group.getSessionsList()).build();
+        GroupState.Builder large = GroupState.newBuilder().addAllSessions(group.getSessionsList());
+        if (machines.haveState() && !effects.isBlankUpTo(index)) {
+            large.setEffects(effects.capture());
+        }
+        GroupState sessions = large.build();
         group.clearSessions().setSessionBytes(sessions.getSerializedSize());
         roster.into(group);
         group.addAllTermStarts(terms.all());
@@ -234,6 +245,7 @@ public final class ReplicatedState {
         roster = Roster.of(outline.getConfState(), outline.getGroup());
         term = outline.getTerm();
         index = outline.getIndex();
+        effects = new Effects(index);
     }
 
     /** What the parts write, in the order of their names. If a part fails, those before it release what they have captured. */
@@ -306,7 +318,9 @@ public final class ReplicatedState {
         if (sessions.size() != group.getSessionBytes()) {
             throw new IllegalStateException("the snapshot at " + snapshot.getIndex() + " ends within its sessions");
         }
-        runtime.restore(group.toBuilder().mergeFrom(sessions).build());
+        GroupState whole = group.toBuilder().mergeFrom(sessions).build();
+        runtime.restore(whole);
+        effects = whole.hasEffects() ? Effects.of(whole.getEffects()) : new Effects(snapshot.getIndex());
         roster = Roster.of(snapshot.getConfState(), group);
         terms.restore(group.getTermStartsList());
         term = snapshot.getTerm();

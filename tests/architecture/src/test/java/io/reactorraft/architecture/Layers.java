@@ -33,6 +33,7 @@ final class Layers {
             "apply",
             "log",
             "read",
+            "stream",
             "snapshot",
             "proposal",
             "leadership",

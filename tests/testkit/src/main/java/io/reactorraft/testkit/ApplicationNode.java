@@ -1,11 +1,14 @@
 package io.reactorraft.testkit;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
 import io.reactorraft.testkit.internal.cluster.WrappedNode;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -72,6 +75,26 @@ final class ApplicationNode<C, R> extends WrappedNode<C, R> {
     }
 
     @Override
+    public Flux<Committed<C>> committed(Position after) {
+        return node.committed(after);
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
+        return failures.aroundRead(node.<T>readAt(query), node.leadership());
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
+        return node.readAt(atLeast, query);
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return failures.aroundProposal(node.proposeAt(command), node.leadership());
+    }
+
+    @Override
     public Mono<Long> readIndex(Consistency consistency) {
         Mono<Long> read = node.readIndex(consistency);
         return consistency == Consistency.STALE ? read : failures.aroundRead(read, node.leadership());
@@ -102,6 +125,26 @@ final class ApplicationNode<C, R> extends WrappedNode<C, R> {
         @Override
         public void beforeStop(Supplier<? extends Mono<?>> work) {
             part.beforeStop(work);
+        }
+
+        @Override
+        public Flux<Committed<A>> committed(Position after) {
+            return part.committed(after);
+        }
+
+        @Override
+        public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Function<? super S, ? extends T> query) {
+            return failures.aroundRead(part.<T>readAt(query), node.leadership());
+        }
+
+        @Override
+        public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Function<? super S, ? extends T> query) {
+            return part.readAt(atLeast, query);
+        }
+
+        @Override
+        public Mono<Positioned<B>> proposeAt(A command) {
+            return failures.aroundProposal(part.proposeAt(command), node.leadership());
         }
 
         @Override

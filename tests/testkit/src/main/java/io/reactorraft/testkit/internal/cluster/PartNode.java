@@ -9,6 +9,8 @@ import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
 import io.reactorraft.StateMachine;
 import io.reactorraft.VirtualNode;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -88,5 +90,25 @@ final class PartNode<C, R> extends WrappedNode<C, R> {
     @Override
     public <T> Mono<T> read(Consistency consistency, Supplier<? extends @Nullable T> query) {
         return part.read(consistency, state -> query.get());
+    }
+
+    @Override
+    public Flux<Committed<C>> committed(Position after) {
+        return part.committed(after);
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
+        return part.readAt(state -> query.get());
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
+        return part.readAt(atLeast, state -> query.get());
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return part.proposeAt(command);
     }
 }

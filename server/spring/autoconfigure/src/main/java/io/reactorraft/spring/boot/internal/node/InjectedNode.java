@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot.internal.node;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
 import io.reactorraft.Ending;
 import io.reactorraft.Leadership;
@@ -13,6 +14,8 @@ import io.reactorraft.Session;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -89,6 +92,26 @@ public class InjectedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<Long> readIndex(Consistency consistency) {
         return unlessStale(consistency, node.readIndex(consistency));
+    }
+
+    @Override
+    public Flux<Committed<C>> committed(Position after) {
+        return node.committed(after);
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
+        return early.afterFirstGroup(node.<T>readAt(query));
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
+        return early.afterFirstGroup(node.<T>readAt(atLeast, query));
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return early.afterFirstGroup(node.proposeAt(command));
     }
 
     private <T> Mono<T> unlessStale(Consistency consistency, Mono<T> read) {

@@ -1,0 +1,41 @@
+package io.reactorraft.internal.snapshot;
+
+import io.reactorraft.internal.stream.CommitStreams;
+import java.util.function.LongSupplier;
+
+/**
+ * Who still needs entries that a snapshot replaces: a follower to which an older snapshot is on its way, and a stream of commands that is
+ * behind. Neither may fill the disk, so one that has fallen too far behind holds nothing.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+final class LogHolds {
+    /** Bytes of the log before the newest snapshot that are kept for them. */
+    static final long MAX_HELD_BYTES = 256L << 20;
+
+    private final SnapshotTransfers transfers;
+    private final CommitStreams streams;
+    private final LongSupplier affordableBytes;
+    private final LogTail tail = new LogTail();
+
+    /** {@code affordableBytes} may set a lower limit. */
+    LogHolds(SnapshotTransfers transfers, CommitStreams streams, LongSupplier affordableBytes) {
+        this.transfers = transfers;
+        this.streams = streams;
+        this.affordableBytes = affordableBytes;
+    }
+
+    /** So many bytes of the log were applied up to this index. */
+    void applied(long index, long logBytes) {
+        tail.applied(index, logBytes);
+    }
+
+    /** The index up to which the log may go, after a snapshot that was taken when so many bytes were applied. */
+    long compactTo(long logBytes) {
+        long most = Math.min(affordableBytes.getAsLong(), MAX_HELD_BYTES);
+        long forStreams = streams.oldestNeeded(tail.cut(logBytes, most)) - 1;
+        SnapshotTransfers.Outgoing oldest = transfers.oldestOutgoing();
+        // A follower needs the log after the snapshot that it gets, or it would need another snapshot at once.
+        return oldest != null && logBytes - oldest.logBytes() <= most ? Math.min(forStreams, oldest.index()) : forStreams;
+    }
+}

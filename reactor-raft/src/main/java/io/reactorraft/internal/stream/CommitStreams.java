@@ -1,0 +1,187 @@
+package io.reactorraft.internal.stream;
+
+import io.reactorraft.Committed;
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.apply.ApplierHalt;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.Machine;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.replicated.Effects;
+import io.reactorraft.replicated.OtherStateException;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.stream.Position;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Operators;
+
+/**
+ * The open streams of a node's committed commands.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+public final class CommitStreams {
+    /** Streams that a node has open at once. */
+    static final int MAX_OPEN = 65_536;
+
+    private final NodeContext node;
+    private final Applier<?, ?> applier;
+    private final Reader reader;
+    private final Positions positions;
+    private final Pieces pieces;
+    private final Cursor.Source source = new Source();
+    private final Set<Cursor<?>> open = new LinkedHashSet<>(); // guarded by itself
+    private final AtomicBoolean wakeWaits = new AtomicBoolean();
+    private final AtomicBoolean tickWaits = new AtomicBoolean();
+    private volatile int count;
+    private volatile boolean needsTick = true; // to say once that no stream is open, or to let go of pieces
+
+    public CommitStreams(NodeContext node, Applier<?, ?> applier, Reader reader) {
+        this.node = node;
+        this.applier = applier;
+        this.reader = reader;
+        this.positions = new Positions(node.groupId(), applier, reader);
+        this.pieces = new Pieces(node, applier::view);
+    }
+
+    public Positions positions() {
+        return positions;
+    }
+
+    /** Until it is ready, a node may apply an old part of its log, and could not judge the position. */
+    public <C> Flux<Committed<C>> committed(Machine<C, ?> machine, Position after) {
+        return node.lifecycle().ready().thenMany(new Flux<Committed<C>>() {
+            @Override
+            public void subscribe(CoreSubscriber<? super Committed<C>> subscriber) {
+                Cursor<C> cursor = new Cursor<>(subscriber, machine, after, source);
+                if (add(cursor)) {
+                    cursor.begin();
+                } else {
+                    Operators.error(subscriber, tooMany());
+                }
+            }
+        });
+    }
+
+    private boolean add(Cursor<?> cursor) {
+        synchronized (open) {
+            boolean isAdded = open.size() < MAX_OPEN && open.add(cursor);
+            count = open.size();
+            return isAdded;
+        }
+    }
+
+    private RaftException tooMany() {
+        return new RaftException.Overloaded(
+                MAX_OPEN + " streams of committed commands are open on this node: cancel some, or ask another member",
+                node.config().electionTimeout());
+    }
+
+    private List<Cursor<?>> cursors() {
+        synchronized (open) {
+            return new ArrayList<>(open);
+        }
+    }
+
+    /** More is applied, or the state machine has halted. */
+    public void wake() {
+        if (count > 0 && wakeWaits.compareAndSet(false, true)) {
+            node.signals().post(() -> {
+                wakeWaits.set(false);
+                wakeCursors();
+            });
+        }
+    }
+
+    private void wakeCursors() {
+        AppliedView view = applier.view();
+        boolean isRefused = reader.staleRefusal() != null;
+        for (Cursor<?> cursor : cursors()) {
+            if (isRefused) {
+                cursor.schedule();
+            } else {
+                cursor.wake(view);
+            }
+        }
+    }
+
+    /** Once a tick: measures, and notices what wakes nobody, such as a quarantine. */
+    public void tick() {
+        if ((count > 0 || needsTick) && tickWaits.compareAndSet(false, true)) {
+            node.signals().post(() -> {
+                tickWaits.set(false);
+                wakeCursors();
+                boolean hasEnded = node.lifecycle().refusal() != null;
+                int streams = hasEnded ? 0 : count;
+                long oldest = hasEnded ? Effects.NONE : oldestNeeded(0);
+                node.record(Metric.STREAMS_OPEN, streams);
+                node.record(Metric.STREAMS_LAG, Math.max(0, applier.view().index() - oldest + 1));
+                needsTick = pieces.dropUnused() || streams > 0;
+            });
+        }
+    }
+
+    /** The node refuses requests now, so the next turn of each cursor fails it. */
+    public void end() {
+        tick();
+    }
+
+    /** The lowest index after {@code floor} at which a stream has its next command; {@link Effects#NONE} if there is none. */
+    public long oldestNeeded(long floor) {
+        AppliedView view = applier.view();
+        return cursors().stream()
+                .mapToLong(cursor -> cursor.next(view))
+                .filter(next -> next > floor)
+                .min()
+                .orElse(Effects.NONE);
+    }
+
+    private final class Source implements Cursor.Source {
+        @Override
+        public SerialQueue signals() {
+            return node.signals();
+        }
+
+        @Override
+        public AppliedView view() {
+            return applier.view();
+        }
+
+        @Override
+        public Pieces pieces() {
+            return pieces;
+        }
+
+        /** A member halts when it learns that it has applied a skipped entry. For a stream that has passed that entry, this is a gap. */
+        @Override
+        public @Nullable Throwable refusal(long index) {
+            ApplierHalt halt = applier.halt();
+            if (halt != null && halt.cause() instanceof OtherStateException other && other.passedOver() <= index && index < halt.index()) {
+                return Positions.undone(other.passedOver(), index);
+            }
+            return reader.staleRefusal();
+        }
+
+        @Override
+        public Positions positions() {
+            return positions;
+        }
+
+        @Override
+        public void closed(Cursor<?> cursor) {
+            synchronized (open) {
+                open.remove(cursor);
+                count = open.size();
+            }
+            needsTick = true;
+        }
+    }
+}

@@ -1,0 +1,12 @@
+/**
+ * Streams of committed commands, and positions in the log. Each subscriber is a {@code Cursor} on the log, whether it replays old commands or
+ * follows new ones. So there is no switch between two sources, at which a command could be lost or doubled.
+ *
+ * <p><b>Threads.</b> Cursors run on the signal thread. The apply thread only wakes them.
+ *
+ * <p><b>Shows.</b> {@code CommitStreams} and {@code Positions} to the API, and {@code CommitStreams} to compaction.
+ */
+@NullMarked
+package io.reactorraft.internal.stream;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,122 @@
+package io.reactorraft.replicated;
+
+import io.reactorraft.proto.CommandEffects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What became of the commands in the log. The log itself does not say so: a command may have been rejected, skipped or repeated, and its time
+ * and version depend on earlier entries. With this record, a command can be read from the log again as {@code apply} got it.
+ *
+ * <p>All replicas record the same, but each forgets what its own log has lost. A snapshot that replaces the state brings a new object.
+ *
+ * <p><b>Threads.</b> The apply thread writes, and any thread reads.
+ */
+public final class Effects {
+    /** Stands for the index of a command that has not come yet. */
+    public static final long NONE = Long.MAX_VALUE;
+
+    private final Map<String, PartEffects> parts = new TreeMap<>();
+    private final Steps leastTimes = new Steps();
+
+    /** From each entry that was passed over to the entry that said so. Some member may have applied what lies between. */
+    private final TreeMap<Long, Long> skips = new TreeMap<>();
+
+    private long knownAfter;
+
+    /**
+     * A command that took effect.
+     *
+     * @param leastTimeMillis its time was the later of this time and the stamp of its entry
+     */
+    public record Effect(long index, long leastTimeMillis, int version) {}
+
+    /** Knows nothing of the entries up to this index. */
+    public Effects(long knownAfter) {
+        this.knownAfter = knownAfter;
+    }
+
+    /** The state machine of this part has returned from the command. The application's own state machine is the part without a name. */
+    public synchronized void applied(String part, long index, long stampMillis, long timeMillis, int version) {
+        parts.computeIfAbsent(part, name -> new PartEffects()).add(index, version);
+        if (Math.max(stampMillis, leastTimes.latest()) != timeMillis) {
+            leastTimes.set(index, timeMillis);
+        }
+    }
+
+    /** This replica passes over the entry. The entry that says so comes later. */
+    public void passedOver(long index) {
+        skipped(index, NONE);
+    }
+
+    /** The entry at {@code skipIndex} has every replica pass over the entry at {@code index}. */
+    public synchronized void skipped(long index, long skipIndex) {
+        skips.merge(index, skipIndex, Math::min);
+        if (skips.size() > RuntimeState.MAX_PASSED_OVER) {
+            Map.Entry<Long, Long> oldest = skips.pollFirstEntry();
+            knownAfter = Math.max(knownAfter, oldest.getValue() == NONE ? index : oldest.getValue());
+        }
+    }
+
+    /** A skipped entry whose effect somebody may have seen who has come as far as this index; 0: there is none. */
+    public synchronized long undoneAt(long index) {
+        for (Map.Entry<Long, Long> skip : skips.headMap(index, true).entrySet()) {
+            if (index < skip.getValue()) {
+                return skip.getKey();
+            }
+        }
+        return 0;
+    }
+
+    /** The index of the next command of this part, or {@link #NONE}. If that command is not known, some index of an unknown entry. */
+    public synchronized long next(String part, long after) {
+        if (after < knownAfter) {
+            return knownAfter;
+        }
+        PartEffects known = parts.get(part);
+        return known == null ? NONE : known.next(after);
+    }
+
+    /** The commands of this part from the one at {@code first} up to the index {@code last}. Empty if the first one is not known. */
+    public synchronized List<Effect> from(String part, long first, long last) {
+        PartEffects known = parts.get(part);
+        if (first <= knownAfter || known == null || known.isForgotten(first)) {
+            return List.of();
+        }
+        List<Effect> found = new ArrayList<>();
+        for (long index = first; index <= last; index = known.next(index)) {
+            found.add(new Effect(index, leastTimes.at(index), known.version(index)));
+        }
+        return found;
+    }
+
+    /** The log begins at this index now. Of the earlier commands, each part remembers its last one. */
+    public synchronized void forgetBefore(long index) {
+        parts.values().forEach(part -> part.forgetBefore(index));
+        leastTimes.forgetBefore(index);
+    }
+
+    /** Whether nothing is known of the entries up to this index, so that a snapshot there has nothing to say. */
+    public synchronized boolean isBlankUpTo(long index) {
+        return index <= knownAfter && skips.isEmpty();
+    }
+
+    public synchronized CommandEffects capture() {
+        CommandEffects.Builder captured = CommandEffects.newBuilder()
+                .setKnownAfter(knownAfter)
+                .addAllTimes(leastTimes.capture())
+                .addAllSkips(Steps.capture(skips));
+        parts.forEach((name, part) -> captured.addParts(part.capture(name)));
+        return captured.build();
+    }
+
+    public static Effects of(CommandEffects captured) {
+        Effects effects = new Effects(captured.getKnownAfter());
+        effects.leastTimes.restore(captured.getTimesList());
+        captured.getSkipsList().forEach(skip -> effects.skips.put(skip.getIndex(), skip.getValue()));
+        captured.getPartsList().forEach(part -> effects.parts.put(part.getPart(), PartEffects.of(part)));
+        return effects;
+    }
+}

@@ -1,0 +1,61 @@
+package io.reactorraft.stream;
+
+import java.io.Serializable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A place in a group's log: after the entry at {@code index}. It means the same on every member, and after every restart.
+ *
+ * <p>Its text, such as {@code 9f3c2a1be07d4c55-1234}, needs no escaping in a URL or in the header {@code Last-Event-ID}.
+ *
+ * @param history 16 hexadecimal digits that tell this log from the logs of other groups, and from the log that the group had before a
+ *     restore or a forced cluster. Such logs use the same indices again
+ */
+public record Position(String history, long index) implements Serializable {
+    private static final Pattern HISTORY = Pattern.compile("[0-9a-f]{16}");
+    private static final Pattern TEXT = Pattern.compile("([0-9a-f]{16})-([0-9]{1,18})");
+    private static final long MAX_INDEX = 999_999_999_999_999_999L;
+    private static final int MAX_SHOWN_CHARACTERS = 60;
+
+    public Position {
+        if (!HISTORY.matcher(history).matches()) {
+            throw new IllegalArgumentException(
+                    "the history of a position is 16 hexadecimal digits in lower case, got '" + shown(history) + "'");
+        }
+        if (index < 0 || index > MAX_INDEX) {
+            throw new IllegalArgumentException("the index of a position is 0 to " + MAX_INDEX + ", got " + index);
+        }
+    }
+
+    /**
+     * Reads the text of {@link #toString}. White space around it is ignored.
+     *
+     * @throws IllegalArgumentException if the text is no position
+     */
+    public static Position parse(String text) {
+        Matcher parts = TEXT.matcher(text.strip());
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("'" + shown(text) + "' is no position: a position is 16 hexadecimal digits in"
+                    + " lower case, a hyphen and an index, such as 9f3c2a1be07d4c55-1234");
+        }
+        return new Position(parts.group(1), Long.parseLong(parts.group(2)));
+    }
+
+    /** The text may come from a stranger, and the message may go to a log or into a page. */
+    private static String shown(String text) {
+        boolean isLong = text.length() > MAX_SHOWN_CHARACTERS;
+        String begin = isLong ? text.substring(0, MAX_SHOWN_CHARACTERS) : text;
+        return begin.replaceAll("[^\\w .,:;=/+\"-]", "?") + (isLong ? "..." : "");
+    }
+
+    /** The position after another entry of the same log, such as {@code position.at(committed.index())}. */
+    public Position at(long otherIndex) {
+        return new Position(history, otherIndex);
+    }
+
+    @Override
+    public String toString() {
+        return history + "-" + index;
+    }
+}
