@@ -29,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -41,9 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
-import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -62,7 +61,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     private static final int BUFFERS_IN_FLIGHT = 4;
 
     /** Other groups may need a place in order to start. */
-    private static final long IDLE_READER_MILLIS = 1_000;
+    private static final long IDLE_STREAM_MILLIS = 1_000;
 
     private final SnapshotConfig config;
     private final Disk disk;
@@ -237,27 +236,31 @@ public final class FileSnapshotStore implements SnapshotStore {
         }
     }
 
-    /** {@code written} is told on the store's thread, before the subscriber. */
+    /**
+     * A content that emits nothing for a while loses its place until it goes on: the state machine may block. {@code written} is told on the
+     * store's thread, before the subscriber.
+     */
     private Mono<SnapshotMetadata> write(
             Opened store,
             SnapshotWriter writer,
             Turn turn,
             Flux<ByteBuffer> content,
             Consumer<SnapshotMetadata> written) {
-        return content.timeout(config.maxWait(), Mono.error(this::stoodStill), RaftSchedulers.timers())
-                .publishOn(store.thread, BUFFERS_IN_FLIGHT)
+        Sinks.Empty<Void> stoodStill = Sinks.empty();
+        Disposable.Swap patience = Disposables.swap();
+        Runnable awaitContent = () -> patience.update(freeWhenIdle(store, turn)
+                .then(Mono.delay(config.maxWait().minus(idleTime()), RaftSchedulers.timers()))
+                .subscribe(over -> stoodStill.tryEmitError(stoodStill()), stoodStill::tryEmitError));
+        awaitContent.run();
+        return content.publishOn(store.thread, BUFFERS_IN_FLIGHT)
                 .concatMap(buffer -> {
-                    try {
-                        checkOpen();
-                        writer.write(buffer);
-                    } catch (IOException failed) {
-                        throw Exceptions.propagate(failed);
-                    }
-                    Duration rest = writer.rest();
-                    return rest.isZero()
-                            ? Mono.empty()
-                            : Mono.delay(rest, RaftSchedulers.timers()).publishOn(store.thread);
+                    patience.update(Disposables.disposed());
+                    Mono<Void> placed = turn.hasPlace() ? Mono.empty() : place(store, turn);
+                    return placed.then(Mono.defer(() -> append(store, writer, buffer))).doOnSuccess(done -> awaitContent.run());
                 })
+                .takeUntilOther(stoodStill.asMono())
+                .doOnTerminate(patience::dispose)
+                .doOnCancel(patience::dispose)
                 .then(run(store.thread, () -> {
                     checkOpen();
                     SnapshotMetadata whole = writer.finish();
@@ -266,6 +269,18 @@ public final class FileSnapshotStore implements SnapshotStore {
                     places.end(turn);
                     return whole;
                 }));
+    }
+
+    /** On the store's thread. Completes there, after the rest that the disk is owed. */
+    private Mono<?> append(Opened store, SnapshotWriter writer, ByteBuffer buffer) {
+        try {
+            checkOpen();
+            writer.write(buffer);
+        } catch (IOException failed) {
+            return Mono.error(failed);
+        }
+        Duration rest = writer.rest();
+        return rest.isZero() ? Mono.empty() : Mono.delay(rest, RaftSchedulers.timers()).publishOn(store.thread);
     }
 
     private Flux<ByteBuffer> read(Opened store, Callable<SnapshotReader> open) {
@@ -280,11 +295,7 @@ public final class FileSnapshotStore implements SnapshotStore {
             if (reader.ended()) {
                 places.end(turn);
             } else {
-                patience.update(RaftSchedulers.timers()
-                        .schedule(
-                                () -> cleanUp(store, () -> places.free(turn)).subscribe(),
-                                Math.min(config.maxWait().toMillis(), IDLE_READER_MILLIS),
-                                TimeUnit.MILLISECONDS));
+                patience.update(freeWhenIdle(store, turn).subscribe(nothing -> {}, never -> {}));
             }
             return buffers;
         });
@@ -294,6 +305,15 @@ public final class FileSnapshotStore implements SnapshotStore {
                 .repeat(() -> !reader.ended())
                 .doFinally(end -> patience.dispose())
                 .concatMapIterable(buffers -> buffers, 1);
+    }
+
+    /** Gives the stream's place to others, unless it is cancelled in time. Never fails. */
+    private Mono<Void> freeWhenIdle(Opened store, Turn turn) {
+        return Mono.delay(idleTime(), RaftSchedulers.timers()).then(cleanUp(store, () -> places.free(turn)));
+    }
+
+    private Duration idleTime() {
+        return Duration.ofMillis(Math.min(config.maxWait().toMillis(), IDLE_STREAM_MILLIS));
     }
 
     /** The next buffers, a chunk of them: a step for each would cost more than reading it, where they are small. */

@@ -74,6 +74,23 @@ class SharedSnapshotStoreTest {
     }
 
     @Test
+    void aWriteThatStandsStillLosesItsPlaceAndGoesOnLater() {
+        open(SMALL.withMaxStreams(1).withMaxWait(Duration.ofHours(1)), Disk.REAL);
+        Sinks.Empty<Void> blocks = Sinks.empty();
+        Flux<ByteBuffer> blocking = Flux.concat(content(9), Mono.fromCallable(() -> {
+            blocks.tryEmitEmpty();
+            return unblocked.join();
+        }));
+        Mono<SnapshotMetadata> slow = start(store.save(Logs.snapshot("slow", 1), blocking));
+        blocks.asMono().block(Logs.SOON);
+
+        StepVerifier.create(store.saveFirstState("other", "", content(3))).expectComplete().verify(Logs.SOON);
+
+        unblocked.complete(ByteBuffer.allocate(1));
+        assertThat(slow.flatMapMany(store::load).count().block(Logs.SOON)).isEqualTo(10);
+    }
+
+    @Test
     void writesThatStandStillLeaveAPlaceForReads() {
         open(SMALL.withMaxStreams(4).withMaxWait(Duration.ofHours(1)), Disk.REAL);
         SnapshotMetadata saved = save("other", 3);

@@ -36,6 +36,10 @@ public final class StreamPlaces {
             this.isRead = isRead;
         }
 
+        public boolean hasPlace() {
+            return hasPlace;
+        }
+
         /** Whether the stream has ended. A cancel may overtake its other steps. */
         public boolean isOver() {
             return isOver;
