@@ -57,6 +57,19 @@ class RealClusterTest {
 
     @Test
     @FullCampaign
+    void commitsAreFollowedAndReplayed() {
+        run("compare commits --contenders reactor-raft --warm 0 --turns 1".split(" ", -1));
+
+        assertThat(resultLines())
+                .extracting(line -> line.text("op") + "-" + line.text("conc"))
+                .containsExactly("write-64", "stream-100", "follow-1", "follow-64", "replay-1");
+        assertThat(resultLines())
+                .allSatisfy(line -> assertThat(line.number("opsPerSec")).isPositive());
+        assertThat(said()).contains("reactor-raft, stream-100 : write-64: ops/s ");
+    }
+
+    @Test
+    @FullCampaign
     void writesInManyGroupsAreMeasured() {
         run("compare groups --contenders reactor-raft --groups 4 --warm 0 --turns 1 --idle 0.1".split(" ", -1));
 

@@ -147,15 +147,27 @@ public final class SofaJRaftGroups implements GroupMember {
         nodes.get(group).transferLeadershipTo(peers.get(GroupMember.preferredLeader(group)));
     }
 
+    Node node(int group) {
+        return nodes.get(group);
+    }
+
+    /** The index of the last command that this member has applied. */
+    long lastCommand(int group) {
+        return counters.get(group).lastIndex;
+    }
+
     /** Counts commands and touches a byte of each. */
     private static final class Counter extends StateMachineAdapter {
         private long count;
         private long sum;
         private volatile long published;
+        private volatile long lastIndex;
 
         @Override
         public void onApply(Iterator entries) {
+            long index = lastIndex;
             for (; entries.hasNext(); entries.next()) {
+                index = entries.getIndex();
                 ByteBuffer command = entries.getData();
                 sum += command.get(command.position());
                 count++;
@@ -165,6 +177,7 @@ public final class SofaJRaftGroups implements GroupMember {
                 }
             }
             published = count;
+            lastIndex = index;
         }
 
         @Override

@@ -304,7 +304,7 @@ public final class CompareCommand implements Callable<Integer> {
     private RunningSystem start(Entrant entrant, List<String> java, RunScope scope) {
         java.addAll(flags);
         java.add("-D" + RaftClientKeys.SERVER_JAR + "=" + serverJar);
-        java.add("-D" + GroupMember.COUNT + "=" + groups);
+        java.add("-D" + GroupMember.COUNT + "=" + (subject == Subject.GROUPS ? groups : 1));
         java.addAll(List.of("-cp", entrant.classPath(peers)));
         return new RunningSystem(entrant, java, dir, scope);
     }

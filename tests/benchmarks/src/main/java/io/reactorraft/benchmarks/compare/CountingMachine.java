@@ -4,6 +4,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -12,8 +13,24 @@ import reactor.core.publisher.Mono;
  * consensus. The result of a command is its number.
  */
 public final class CountingMachine implements StateMachine<byte[], Long> {
+    private final LongConsumer onApply;
     private long count;
     private long sum;
+    private long lastIndex;
+
+    public CountingMachine() {
+        this(index -> {});
+    }
+
+    /** {@code onApply} is told the index of each command. */
+    CountingMachine(LongConsumer onApply) {
+        this.onApply = onApply;
+    }
+
+    /** On the apply thread: the index of the last command that this process has applied. */
+    long lastIndex() {
+        return lastIndex;
+    }
 
     /** On the apply thread: how many commands there were. */
     public long count() {
@@ -33,6 +50,8 @@ public final class CountingMachine implements StateMachine<byte[], Long> {
     @Override
     public Long apply(Committed<byte[]> entry) {
         sum += entry.command()[0];
+        lastIndex = entry.index();
+        onApply.accept(lastIndex);
         return ++count;
     }
 

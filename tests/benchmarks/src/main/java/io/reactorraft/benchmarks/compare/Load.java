@@ -1,12 +1,13 @@
 package io.reactorraft.benchmarks.compare;
 
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * What a system does in one turn.
  *
- * @param callers operations in flight, or threads
+ * @param callers operations in flight, threads, or subscribers
  */
 record Load(String kind, int callers) {
     private static final Pattern TEXT = Pattern.compile("([a-z]+)-([1-9]\\d{0,3})");
@@ -21,7 +22,7 @@ record Load(String kind, int callers) {
     }
 
     boolean isOnLeader() {
-        return kind.equals("write") || kind.equals("read");
+        return Set.of("write", "read", "stream", "replay").contains(kind);
     }
 
     int processes() {

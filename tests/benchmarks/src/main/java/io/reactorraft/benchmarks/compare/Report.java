@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks.compare;
 
+import io.reactorraft.benchmarks.load.ContenderMain;
 import io.reactorraft.benchmarks.load.ResultLine;
 import io.reactorraft.benchmarks.results.Ratios;
 import io.reactorraft.benchmarks.results.ResultTable;
@@ -32,6 +33,7 @@ final class Report {
                     out.println(ResultTable.of(ResultTable.medians(lines)));
                     by(lines, line -> line.text("conc")).values().forEach(level -> ratios(level, judged, out));
                 });
+        judged.forEach(name -> costOfStreams(turns, name, out));
         turns.stream()
                 .filter(line -> line.number("errors") > 0)
                 .forEach(line -> out.println("note: " + line.text("peer") + " had " + line.text("errors")
@@ -50,6 +52,19 @@ final class Report {
                                 .collect(Collectors.joining(", ")));
             }
         }));
+    }
+
+    /** Compares the turns with subscribers with the same cluster's turns without them. */
+    private static void costOfStreams(List<ResultLine> turns, String name, PrintStream out) {
+        List<ResultLine> own = turns.stream().filter(line -> line.text("peer").equals(name)).toList();
+        Map<String, List<ResultLine>> loads = by(own, line -> line.text("op") + "-" + line.text("conc"));
+        String plain = "write-" + ContenderMain.WRITES_BESIDE_STREAMS;
+        List<ResultLine> without = loads.getOrDefault(plain, List.of());
+        loads.forEach((load, with) -> {
+            if (load.startsWith("stream-") && !without.isEmpty()) {
+                out.println(name + ", " + load + " : " + plain + ": ops/s " + Ratios.of(with, without, "opsPerSec"));
+            }
+        });
     }
 
     private static Map<String, List<ResultLine>> by(List<ResultLine> lines, Function<ResultLine, String> key) {

@@ -30,7 +30,7 @@ final class RunningGroups {
     RunningGroups(RunningSystem system, int groups) {
         this.system = system;
         this.groups = groups;
-        this.ledger = new WriteLedger(groups);
+        this.ledger = new WriteLedger(groups, system.isPeer());
     }
 
     /** Gives all processes an order at once, and returns their answers. */
@@ -88,7 +88,7 @@ final class RunningGroups {
                 .with(line);
     }
 
-    /** @throws BenchmarkException unless every member of every group has applied each acknowledged write once */
+    /** @throws BenchmarkException unless every group has applied each acknowledged write once */
     void verify() throws InterruptedException {
         long end = System.nanoTime() + CATCH_UP.toNanos();
         for (Optional<String> wrong = ledger.difference(ask("counts"));

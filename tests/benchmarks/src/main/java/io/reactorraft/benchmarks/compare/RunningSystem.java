@@ -78,6 +78,10 @@ final class RunningSystem {
         return entrant.name();
     }
 
+    boolean isPeer() {
+        return entrant.isPeer();
+    }
+
     List<NodeProcess> processes() {
         return List.copyOf(processes);
     }
@@ -114,10 +118,18 @@ final class RunningSystem {
         }
         LevelMeasurement measurement = measurement();
         int callers = Math.max(1, load.callers() / users.size());
+        NodeProcess writer = load.kind().equals("follow") && !entrant.isPeer() ? leader() : null;
+        if (writer != null) {
+            writer.send("write " + load.callers() + " " + window.toMillis());
+        }
         users.forEach(user -> user.send(load.kind() + " " + callers + " " + window.toMillis()));
         await(users.get(0), "measuring", window);
         LevelMeasurement.Sample before = measurement.sample();
         String first = await(users.get(0), "result", window);
+        LevelMeasurement.Sample after = measurement.sample();
+        if (writer != null) {
+            await(writer, "result", window);
+        }
         if (first.isEmpty()) {
             return Optional.empty();
         }
@@ -128,9 +140,7 @@ final class RunningSystem {
                     result.number("ops")
                             + ResultLine.parse(await(other, "result", window)).number("ops"));
         }
-        return Optional.of(heading(load.kind())
-                .with("conc", load.callers())
-                .with(measurement.line(result, before, measurement.sample())));
+        return Optional.of(heading(load.kind()).with("conc", load.callers()).with(measurement.line(result, before, after)));
     }
 
     private List<NodeProcess> users(Load load) throws InterruptedException {

@@ -18,6 +18,15 @@ enum Subject {
             "write-64,write-1024",
             Entrant.ours("reactor-raft", RaftGroups.class),
             Entrant.peer("sofa-jraft", "SofaJRaftGroups", 0)),
+    /**
+     * Committed commands. Under {@code stream-N}, the leader's process has N subscribers beside its writes. Under {@code follow-N}, a follower
+     * has one subscriber, and the leader has N writes in flight.
+     */
+    COMMITS(
+            "write-64,stream-100,follow-1,follow-64,replay-1",
+            Entrant.ours("reactor-raft", RaftCommits.class),
+            Entrant.peer("sofa-jraft", "SofaJRaftCommits", 0)),
+
     /** Blocking locks, taken on a follower or in a client. */
     LOCKS(
             "lock-1,lock-64,handover-8",

@@ -2,6 +2,7 @@ package io.reactorraft.benchmarks.compare;
 
 import io.reactorraft.benchmarks.load.ResultLine;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,8 +10,11 @@ import java.util.Optional;
 final class WriteLedger {
     private final long[] acknowledgedByEnded;
     private final long[] failedInEnded;
+    private final boolean mayLag;
 
-    WriteLedger(int groups) {
+    /** {@code mayLag}: a follower may lack the last writes. One of SOFAJRaft was seen to lack them for 20 s while its group was idle. */
+    WriteLedger(int groups, boolean mayLag) {
+        this.mayLag = mayLag;
         acknowledgedByEnded = new long[groups];
         failedInEnded = new long[groups];
     }
@@ -34,8 +38,9 @@ final class WriteLedger {
         for (int group = 0; group < acknowledged.length; group++) {
             int index = group;
             List<Long> counts = applied.stream().map(each -> each[index]).toList();
-            long unacknowledged = counts.get(0) - acknowledged[group];
-            if (counts.stream().distinct().count() > 1 || unacknowledged < 0 || unacknowledged > failed[group]) {
+            long unacknowledged = Collections.max(counts) - acknowledged[group];
+            boolean differ = !mayLag && counts.stream().distinct().count() > 1;
+            if (differ || unacknowledged < 0 || unacknowledged > failed[group]) {
                 return Optional.of("in group " + group + ", " + acknowledged[group] + " writes were acknowledged and "
                         + failed[group] + " failed, but the members have applied " + counts);
             }

@@ -2,6 +2,7 @@ package io.reactorraft.benchmarks.load;
 
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
+import java.util.function.LongConsumer;
 
 /**
  * One process of a system that is measured. The first {@link Place#MEMBERS} processes form the group, and further ones are its clients. An
@@ -24,6 +25,29 @@ public interface Contender {
     /** A system with linearizable reads. */
     interface Reads extends Contender {
         CompletionStage<?> read() throws Exception;
+    }
+
+    /** A system whose committed commands can be read again. */
+    interface Replays extends Contender {
+        /** Reads the commands among the latest so many entries from the log, and answers how many there were. */
+        long replay(int entries);
+    }
+
+    /** A system that tells subscribers of each committed command. */
+    interface Streams extends Contender {
+        /** Each subscriber tells {@code onCommand} the index of every command from now on. */
+        Subscribers subscribe(int subscribers, LongConsumer onCommand);
+
+        long nanosSinceCommit(long index);
+    }
+
+    /** Subscriptions that end together. */
+    interface Subscribers extends AutoCloseable {
+        /** How many entries the slowest subscriber lacks. Throws if a subscriber has failed. */
+        long behind();
+
+        @Override
+        void close();
     }
 
     /** A system with a blocking API for locks. */

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class ContenderMain {
+    /** The writes in flight under the load {@code stream-N}, whose number counts the subscribers. */
+    public static final int WRITES_BESIDE_STREAMS = 64;
+
     private static final int COMMAND_BYTES = 256;
     /** The commands are random and differ, so that no system gains by compression. */
     private static final int COMMANDS = 1024;
@@ -99,10 +102,17 @@ public final class ContenderMain {
                     .run(callers, settle, window, onMeasure)
                     .encode();
         }
-        if (kind.equals("write") && contender instanceof Contender.Writes system) {
-            return driver(() -> system.write(command()))
-                    .run(callers, settle, window, onMeasure)
-                    .line();
+        if (kind.equals("write") && contender instanceof Contender.Writes) {
+            return write(callers, settle, window, onMeasure).line();
+        }
+        if (kind.equals("stream") && contender instanceof Contender.Streams system) {
+            return CommitLoads.stream(system, callers, () -> write(WRITES_BESIDE_STREAMS, settle, window, onMeasure));
+        }
+        if (kind.equals("follow") && contender instanceof Contender.Streams system) {
+            return CommitLoads.follow(system, settle, window, onMeasure);
+        }
+        if (kind.equals("replay") && contender instanceof Contender.Replays system) {
+            return CommitLoads.replay(system, window, onMeasure);
         }
         if (kind.equals("read") && contender instanceof Contender.Reads system) {
             return driver(system::read).run(callers, settle, window, onMeasure).line();
@@ -114,6 +124,11 @@ public final class ContenderMain {
         }
         onMeasure.run();
         return ResultLine.empty();
+    }
+
+    private LoadResult write(int inFlight, Duration settle, Duration window, Runnable onMeasure)
+            throws InterruptedException {
+        return driver(() -> ((Contender.Writes) contender).write(command())).run(inFlight, settle, window, onMeasure);
     }
 
     private byte[] command() {

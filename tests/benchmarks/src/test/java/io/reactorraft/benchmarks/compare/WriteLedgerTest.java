@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class WriteLedgerTest {
-    private final WriteLedger ledger = new WriteLedger(2);
+    private final WriteLedger ledger = new WriteLedger(2, false);
 
     @ParameterizedTest
     @CsvSource({"4, 4, false", "5, 5, true", "6, 6, true", "7, 7, false", "5, 6, false"})
