@@ -14,6 +14,7 @@ import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MemberRequest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
@@ -47,6 +48,7 @@ final class OwnAddress {
     private final AtomicInteger refusals = new AtomicInteger();
     private Disposable question = Disposables.disposed();
     private volatile String lastReason = "";
+    private volatile @Nullable Throwable refusalWhileLost;
     private boolean agreed;
     private int ticksWithoutLeader;
     private int asked;
@@ -61,6 +63,7 @@ final class OwnAddress {
     void tick(RawNode core) {
         ticksWithoutLeader = core.leaderId().isEmpty() ? ticksWithoutLeader + 1 : 0;
         boolean isLost = ticksWithoutLeader > LOST_TIMEOUTS * Ticker.electionTicks(node.config());
+        judgeRefusal(isLost);
         boolean knowsTheLatest = !core.leaderId().isEmpty() && core.appliedIndex() == core.commitIndex();
         Member known = directory.roster().members().get(node.settings().id());
         if (agreed
@@ -79,7 +82,18 @@ final class OwnAddress {
                     .addMembers(self.toBuilder().setLearner(known.getLearner()).setDataId(known.getDataId()))
                     .setLost(isLost)
                     .build();
-            question = pause(isLost ? askAnother(request) : askLeader(request));
+            question = pause(isLost ? askAnother(request).doOnError(refused -> refusalWhileLost = refused) : askLeader(request).doOnError(this::warn));
+        }
+    }
+
+    /** A member that was only late hears its leader during the pause. The leader has then taken it for a copy, and no warning is due. */
+    private void judgeRefusal(boolean isLost) {
+        Throwable refused = refusalWhileLost;
+        if (refused != null && question.isDisposed()) {
+            refusalWhileLost = null;
+            if (isLost) {
+                warn(refused);
+            }
         }
     }
 
@@ -110,8 +124,7 @@ final class OwnAddress {
 
     /** The pause before the next question is a part of this one. */
     private Disposable pause(Mono<?> answer) {
-        return answer.doOnError(this::warn)
-                .onErrorComplete()
+        return answer.onErrorComplete()
                 .then(Mono.delay(
                         node.config().electionTimeout().multipliedBy(PAUSE_TIMEOUTS),
                         node.threads().timers()))
