@@ -4,6 +4,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
+import io.reactorraft.spring.boot.internal.node.InjectedNode;
 import io.reactorraft.testkit.TestRaft;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -58,10 +59,12 @@ public class TestRaftAutoConfiguration {
         }
     }
 
-    /** The starter gives it the types of its state machine. */
+    /** The starter gives it the types of its state machine. It lives as a node in production does, so no open stream holds a test up. */
     @Bean(name = NODE, destroyMethod = "")
-    RaftNode<?, ?> raftNode(TestRaft raft, ObjectProvider<StateMachine<?, ?>> stateMachine) {
+    RaftNode<?, ?> raftNode(
+            TestRaft raft, ObjectProvider<StateMachine<?, ?>> stateMachine, InjectedNode.Factory injected) {
         StateMachine<?, ?> machine = stateMachine.getIfAvailable();
-        return machine == null ? raft.node() : raft.node(machine);
+        RaftNode<?, ?> node = machine == null ? raft.node() : raft.node(machine);
+        return injected.of(node);
     }
 }

@@ -29,7 +29,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * Fits the node into the life of the application. A bean may wait for {@code ready()}, a write or a read while it is made. The node's
- * streams of leadership, and its leader-only work, end when a shutdown begins. Not final, so that Spring can advise the bean.
+ * streams of leadership and of committed commands, and its leader-only work, end when a shutdown begins. Not final, so that Spring can
+ * advise the bean.
  */
 public class InjectedNode<C, R> implements RaftNode<C, R> {
     private final RaftNode<C, R> node;
@@ -96,7 +97,7 @@ public class InjectedNode<C, R> implements RaftNode<C, R> {
 
     @Override
     public Flux<Committed<C>> committed(Position after) {
-        return node.committed(after);
+        return streams.failAtTheEnd(early.ifBlockedOn(node.committed(after)));
     }
 
     @Override
@@ -180,7 +181,7 @@ public class InjectedNode<C, R> implements RaftNode<C, R> {
 
     @Override
     public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
-        return node.part(type);
+        return new InjectedPart<>(node.part(type), streams, early);
     }
 
     @Override
