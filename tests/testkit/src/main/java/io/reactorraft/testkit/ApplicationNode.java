@@ -138,7 +138,8 @@ final class ApplicationNode<C, R> extends WrappedNode<C, R> {
         }
 
         @Override
-        public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Function<? super S, ? extends T> query) {
+        public <T extends @Nullable Object> Mono<Positioned<T>> readAt(
+                Position atLeast, Function<? super S, ? extends T> query) {
             return part.readAt(atLeast, query);
         }
 

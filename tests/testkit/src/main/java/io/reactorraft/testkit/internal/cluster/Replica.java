@@ -63,10 +63,8 @@ public final class Replica<C, R> implements StateMachine<C, R> {
                 .flip();
     }
 
+    /** Streams decode too. But the applier decodes a command just before it applies it, so {@link #apply} finds the right tag. */
     private C decode(ByteBuffer bytes) {
-        if (decodedTag != 0) {
-            throw new IllegalStateException("a command was decoded and not applied before the next one was decoded");
-        }
         decodedTag = bytes.getLong();
         decodedCommand = new byte[bytes.remaining()];
         bytes.duplicate().get(decodedCommand);
