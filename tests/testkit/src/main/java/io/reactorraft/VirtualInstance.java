@@ -90,6 +90,11 @@ public final class VirtualInstance {
         }
     }
 
+    /** The index at which this open log begins. */
+    public static long firstIndexOf(LogStore log) {
+        return log.view(GROUP).firstIndex();
+    }
+
     /** Reads a state to its end, and names a file that it does not write. */
     private static final class NoFiles implements Workspace {
         @Override

@@ -96,6 +96,18 @@ public final class VirtualNode {
         return create(place, special, new Machines<>(stateMachine, parts), clockwork);
     }
 
+    /** The same, with {@link RaftNodeBuilder#forceNewCluster} for a log that ends at {@code lastIndex}. */
+    public static <C, R> RaftNode<C, R> createForced(
+            Place place,
+            StateMachine<C, R> stateMachine,
+            Map<String, StateMachine<?, ?>> parts,
+            Clockwork clockwork,
+            long lastIndex) {
+        NodeSettings.Force force = new NodeSettings.Force(place.self().id(), lastIndex, report -> {});
+        Special special = new Special(Set.of(), force, RaftMetrics.NONE, Tracing.NONE, 0);
+        return create(place, special, new Machines<>(stateMachine, parts), clockwork);
+    }
+
     static <C, R> RaftNode<C, R> create(Place place, Special special, Machines<C, R> machines, Clockwork clockwork) {
         Member self = place.self();
         return new LocalNode<>(

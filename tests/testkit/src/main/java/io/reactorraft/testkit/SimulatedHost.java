@@ -31,6 +31,7 @@ public final class SimulatedHost {
     private final SimulatedNetwork network;
     private final Dice dice;
     private SnapshotFault snapshotFault = SnapshotFault.NONE;
+    private long forcedAfter;
     private @Nullable Incarnation process;
     private @Nullable VirtualScheduler apply;
 
@@ -90,7 +91,16 @@ public final class SimulatedHost {
                 () -> Instant.ofEpochMilli(begun.wallMillis()),
                 begun::nanoTime,
                 dice.nextLong());
-        return VirtualNode.create(place, machine, parts, clockwork);
+        return forcedAfter == 0
+                ? VirtualNode.create(place, machine, parts, clockwork)
+                : VirtualNode.createForced(place, machine, parts, clockwork, forcedAfter);
+    }
+
+    /** Kills the process. The next one goes on alone, with all that the log holds. Answers the last index of that log. */
+    public long forceNewCluster() {
+        crash();
+        forcedAfter = disk.log(SimulatedGroup.GROUP).lastIndex();
+        return forcedAfter;
     }
 
     /** Kills the process, if there is one. What the disk has not synced is lost. */
@@ -126,6 +136,16 @@ public final class SimulatedHost {
         DurableLog log = disk.log(SimulatedGroup.GROUP);
         long commit = Math.max(log.hardState().getCommit(), log.mark().getIndex());
         return index >= log.firstIndex() && index <= Math.min(commit, log.lastIndex()) ? log.entry(index) : null;
+    }
+
+    /** The index at which the log on the disk begins. */
+    public long firstIndex() {
+        return disk.log(SimulatedGroup.GROUP).firstIndex();
+    }
+
+    /** The index of the latest snapshot of a leader that has replaced the log; 0: none has. */
+    public long installedIndex() {
+        return disk.installedIndex();
     }
 
     /** The index of the newest snapshot; 0: there is none. */

@@ -4,8 +4,6 @@ import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
-import io.reactorraft.RaftPart;
-import io.reactorraft.Session;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -13,8 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -22,32 +18,12 @@ import reactor.core.publisher.Mono;
 final class Clients {
     private static final long LONGEST_PAUSE_MILLIS = 400;
     private static final int RETRIES = 3;
+    private static final int FILLERS_AT_ONCE = 512;
 
     private final Group group;
     private final SimulatedWorld world;
     private final Oracle oracle;
     private boolean writes = true;
-
-    /** The ways to propose, which {@link RaftNode} and {@link RaftPart} have in common. */
-    private record Door(
-            Function<Long, Mono<Applied<Long>>> propose,
-            Function<Flux<Long>, Flux<Applied<Long>>> proposeAll,
-            Supplier<Mono<Session<Long, Long>>> session) {
-
-        static Door of(RaftPart<?, Long, Long> part) {
-            return new Door(part::propose, part::proposeAll, part::session);
-        }
-
-        @SuppressWarnings("unchecked") // a member with the application's ledger was built with it
-        static Door of(RaftNode<?, ?> node, Machine machine) {
-            RaftNode<Long, Long> own = (RaftNode<Long, Long>) node;
-            return switch (machine) {
-                case APPLICATION -> new Door(own::propose, own::proposeAll, own::session);
-                case FIRST_PART -> of(node.part(Ledger.FirstPart.class));
-                case SECOND_PART -> of(node.part(Ledger.SecondPart.class));
-            };
-        }
-    }
 
     Clients(Group group) {
         this.group = group;
@@ -84,7 +60,7 @@ final class Clients {
         Command command = oracle.newCommand(machine, failsOn.isEmpty() && world.percent(5), failsOn, 0);
         if (world.percent(20)) {
             Door.of(replica.node(), machine)
-                    .session
+                    .session()
                     .get()
                     .subscribe(
                             session -> retry(replica, command, session.propose(command.id()), RETRIES), failure -> {});
@@ -95,7 +71,7 @@ final class Clients {
 
     Mono<Applied<Long>> propose(Replica replica, Command command) {
         return Door.of(replica.node(), command.machine())
-                .propose
+                .propose()
                 .apply(command.id())
                 .doOnNext(applied -> acknowledged(replica, command, applied))
                 .doOnError(failure -> {
@@ -103,6 +79,21 @@ final class Clients {
                         oracle.refused(command, failure);
                     }
                 });
+    }
+
+    /** Whether clients may still write by themselves. */
+    boolean writes() {
+        return writes;
+    }
+
+    /** Proposes so many commands that no ledger takes. */
+    void fill(Replica replica, int count) {
+        if (isOpen(replica)) {
+            Door door = Door.of(replica.node(), anyMachine(replica));
+            Flux.range(0, count)
+                    .flatMap(each -> door.propose().apply(Ledger.FILLER).onErrorComplete(), FILLERS_AT_ONCE)
+                    .subscribe();
+        }
     }
 
     /** Repeats a command of a session until its outcome is certain. */
@@ -113,11 +104,18 @@ final class Clients {
                 retry(replica, command, proposal, retries - 1);
             }
         });
-        proposal.subscribe(applied -> acknowledged(replica, command, applied), failure -> {
-            if (failure instanceof RaftException.Rejected) {
-                oracle.refused(command, failure);
-            } else {
+        Consumer<Applied<Long>> answered = applied -> {
+            acknowledged(replica, command, applied);
+            if (writes && world.percent(30)) { // as a client does whose answer got lost
+                group.count(Reached.REPEATED_COMMAND_OF_A_SESSION);
                 again.run();
+            }
+        };
+        proposal.subscribe(answered, failure -> {
+            if (!(failure instanceof RaftException.Rejected)) {
+                again.run();
+            } else if (!oracle.isAcknowledged(command)) { // else its session may have ended since
+                oracle.refused(command, failure);
             }
         });
     }
@@ -133,7 +131,7 @@ final class Clients {
         }
         Iterator<Command> unanswered = commands.iterator();
         Door.of(replica.node(), machine)
-                .proposeAll
+                .proposeAll()
                 .apply(Flux.fromIterable(commands).map(Command::id))
                 .subscribe(applied -> acknowledged(replica, unanswered.next(), applied), failure -> {});
     }
@@ -154,11 +152,11 @@ final class Clients {
                 .doOnNext(result.andThen(state -> group.count(Reached.LINEARIZABLE_READ)));
     }
 
-    private static boolean isOpen(Replica replica) {
+    static boolean isOpen(Replica replica) {
         return replica.isUp() && !replica.ledgers().isEmpty();
     }
 
-    private Machine anyMachine(Replica replica) {
+    Machine anyMachine(Replica replica) {
         return world.oneOf(List.copyOf(replica.ledgers().keySet()));
     }
 }

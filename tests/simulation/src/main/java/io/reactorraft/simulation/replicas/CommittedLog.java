@@ -46,6 +46,21 @@ final class CommittedLog {
         return undoneAt.getOrDefault(index, NEVER);
     }
 
+    /** Whether this index lies between a skipped entry and the entry that skips it. */
+    boolean isAtSkip(long index) {
+        return undoneAt.entrySet().stream().anyMatch(skip -> skip.getKey() <= index && index < skip.getValue());
+    }
+
+    /** The time that the leader wrote into the entry. */
+    long stampMillis(long index) {
+        return payloadOf(entries.get((int) index - 1)).getTimeMillis();
+    }
+
+    /** A forced cluster has lost the entries after this index. */
+    void lostAfter(long index) {
+        entries.subList((int) index, entries.size()).clear();
+    }
+
     private static Payload payloadOf(Entry entry) {
         try {
             return entry.getType() == EntryType.ENTRY_NORMAL

@@ -85,7 +85,7 @@ final class Ending {
     }
 
     /** Waits until all members have applied the whole log. False if the run has ended. */
-    private boolean recover() {
+    boolean recover() {
         long limit = world.now() + Group.nanos(RECOVERY_MILLIS);
         while (!world.hasEnded() && !group.await(1_000, this::isSettled)) {
             operator.replaceHopeless();

@@ -9,6 +9,8 @@ import java.util.function.Predicate;
 
 /** What goes wrong in a run. Each method lets time pass, and leaves all members running and connected. */
 final class Faults {
+    private static final int FLOOD_ENTRIES = 4_200;
+
     private final Group group;
     private final SimulatedWorld world;
     private final Clients clients;
@@ -61,6 +63,20 @@ final class Faults {
         if (replica.isUp()) {
             world.tell(replica.id(), () -> "is asked for a snapshot");
             replica.node().snapshot().subscribe(taken -> group.count(Reached.SNAPSHOT), failure -> {});
+        }
+    }
+
+    /** Replicas forget what became of old commands in blocks of 4,096 entries. So the log grows by more, and is compacted. */
+    void flood() {
+        group.await(3_000, () -> group.leader().isPresent());
+        long before = group.log().nextIndex();
+        clients.fill(group.leader().orElseGet(this::target), FLOOD_ENTRIES);
+        if (group.await(5_000, () -> group.log().nextIndex() >= before + FLOOD_ENTRIES)) {
+            group.count(Reached.FLOOD);
+        }
+        for (int round = 0; round < 3; round++) {
+            group.replicas().forEach(this::snapshot);
+            pass(700);
         }
     }
 

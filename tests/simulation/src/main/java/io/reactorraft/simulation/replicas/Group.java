@@ -27,6 +27,8 @@ final class Group {
     private final RaftConfig config;
     private final Ledger.WhenEmpty whenEmpty;
     private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
+    private final boolean raisesVersions;
+    private long blankUpTo;
     private LongConsumer onSkip = index -> {};
 
     Group(SimulatedWorld world) {
@@ -43,6 +45,7 @@ final class Group {
                 "group",
                 () -> "has snapshotEntries " + config.snapshotEntries() + ", keepEntries " + config.keepEntries()
                         + ", and a ledger that " + whenEmpty + " when empty");
+        this.raisesVersions = world.percent(50);
         int size = world.percent(25) ? 5 : 3;
         for (int i = 1; i <= size; i++) {
             founders.add(Member.voter("n" + i, "host" + i + ":7000"));
@@ -73,6 +76,26 @@ final class Group {
     /** The kind of the application's state machine. */
     Ledger.WhenEmpty whenEmpty() {
         return whenEmpty;
+    }
+
+    /** Whether each upgrade brings a new version of the rules. */
+    boolean raisesVersions() {
+        return raisesVersions;
+    }
+
+    /** The newest snapshot of a program without any state machine. Such a snapshot does not say which entries were commands. */
+    long blankUpTo() {
+        noteBlankSnapshots();
+        return blankUpTo;
+    }
+
+    /** To be called before a member gets its first state machine. */
+    void noteBlankSnapshots() {
+        for (Replica replica : replicas) {
+            if (replica.ledgers().isEmpty()) {
+                blankUpTo = Math.max(blankUpTo, replica.host().snapshotIndex());
+            }
+        }
     }
 
     List<Replica> replicas() {

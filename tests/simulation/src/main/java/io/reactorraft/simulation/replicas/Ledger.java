@@ -11,12 +11,17 @@ import reactor.core.publisher.Mono;
 
 /** A state machine that writes a line for each command, so that its state shows every effect. */
 class Ledger implements StateMachine<Long, Long> {
+    /** A command that only fills the log: every ledger refuses it. */
+    static final long FILLER = 0;
+
     private static final int LINE_BYTES = 3 * Long.BYTES;
 
     private final Replica replica;
     private final Oracle oracle;
     private final WhenEmpty whenEmpty;
+    private final int version;
     private Line state = Line.NONE;
+    private long reachedIndex;
 
     /** What {@link #snapshot} does before the first command. Users write state machines of each kind. */
     enum WhenEmpty {
@@ -45,10 +50,21 @@ class Ledger implements StateMachine<Long, Long> {
         this.replica = replica;
         this.oracle = oracle;
         this.whenEmpty = whenEmpty;
+        this.version = replica.version();
     }
 
     Line state() {
         return state;
+    }
+
+    /** The highest index that a state of this ledger has had. A skip takes the state back for a while. */
+    long reachedIndex() {
+        return reachedIndex;
+    }
+
+    @Override
+    public int version() {
+        return version;
     }
 
     @Override
@@ -63,6 +79,9 @@ class Ledger implements StateMachine<Long, Long> {
 
     @Override
     public Long apply(Committed<Long> entry) {
+        if (entry.command() == FILLER) {
+            throw new RaftException.Rejected("the ledger refuses a filler");
+        }
         Command command = oracle.command(entry.command());
         oracle.applies(replica.id(), command, entry.index(), state);
         if (command.isRejected()) {
@@ -73,7 +92,8 @@ class Ledger implements StateMachine<Long, Long> {
             throw new IllegalStateException("the ledger fails on command " + command.id());
         }
         state = state.then(command.id(), entry.index(), entry.time().toEpochMilli());
-        oracle.computed(replica.id(), state);
+        reachedIndex = Math.max(reachedIndex, state.index());
+        oracle.computed(replica.id(), entry, state);
         return state.hash();
     }
 
@@ -103,5 +123,6 @@ class Ledger implements StateMachine<Long, Long> {
         for (int left = bytes.getInt(); left > 0; left--) {
             state = state.then(bytes.getLong(), bytes.getLong(), bytes.getLong());
         }
+        reachedIndex = Math.max(reachedIndex, state.index());
     }
 }

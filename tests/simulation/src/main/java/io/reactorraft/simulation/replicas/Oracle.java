@@ -1,13 +1,16 @@
 package io.reactorraft.simulation.replicas;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Committed;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,7 +36,11 @@ final class Oracle {
     private final List<Answer> answers = new ArrayList<>();
     private final List<Long> skips = new ArrayList<>(); // that were acknowledged
     private final Map<Long, Set<String>> computers = new HashMap<>(); // by the hash of a state
+    private final Map<Long, Line> states = new HashMap<>(); // by hash
+    private final Map<Machine, TreeMap<Long, Set<Committed<Long>>>> calls =
+            new EnumMap<>(Machine.class); // that returned, by index
     private long answeredUpTo;
+    private @Nullable String wrongInEarlierHistory;
 
     /** A state that has to be right for all entries below {@code index}. */
     private record Sight(String member, String occasion, Machine machine, long index, Line state) {}
@@ -76,8 +83,38 @@ final class Oracle {
     }
 
     /** A state machine has applied a command, and has this state now. */
-    void computed(String member, Line state) {
+    void computed(String member, Committed<Long> call, Line state) {
         computers.computeIfAbsent(state.hash(), hash -> new HashSet<>()).add(member);
+        states.put(state.hash(), state);
+        calls(command(call.command()).machine())
+                .computeIfAbsent(call.index(), index -> new LinkedHashSet<>())
+                .add(call);
+    }
+
+    /** The calls of {@code apply} that have returned on some member, by index. */
+    TreeMap<Long, Set<Committed<Long>>> calls(Machine machine) {
+        return calls.computeIfAbsent(machine, none -> new TreeMap<>());
+    }
+
+    /** The state in which a command had this result. */
+    Line stateOf(long result) {
+        return Objects.requireNonNull(states.get(result), "no replica has computed this result");
+    }
+
+    /** A client has put this state together from what the member told it, and takes it for the state after this index. */
+    void shown(String member, String occasion, Machine machine, long index, Line state) {
+        sights.add(new Sight(member, occasion + " before", machine, index + 1, state));
+    }
+
+    /** A forced cluster has lost the entries after this index, and uses their indices again. What came before is judged now. */
+    void lostAfter(long index) {
+        wrongInEarlierHistory = wrongState();
+        sights.clear();
+        answeredUpTo = Math.min(answeredUpTo, index);
+        for (Machine machine : Machine.values()) {
+            given(machine).tailMap(index + 1).clear();
+            calls(machine).tailMap(index + 1).clear();
+        }
     }
 
     /** A member that has not computed a result passes on the result of another. */
@@ -101,6 +138,10 @@ final class Oracle {
                 applied.result(),
                 sourceOfResult(member, applied.result())));
         answered(applied.index());
+    }
+
+    boolean isAcknowledged(Command command) {
+        return acknowledged.contains(command.id());
     }
 
     /** The client was told that the command is not applied, and never will be. */
@@ -146,6 +187,9 @@ final class Oracle {
     /** The first state that was wrong; null: all were right. */
     @Nullable
     String wrongState() {
+        if (wrongInEarlierHistory != null) {
+            return wrongInEarlierHistory;
+        }
         Set<List<Object>> judged = new HashSet<>();
         for (Sight sight : sights) {
             String wrong = judged.add(List.of(sight.machine, sight.index, sight.state.hash())) ? judge(sight) : null;

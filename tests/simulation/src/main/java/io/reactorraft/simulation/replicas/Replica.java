@@ -33,6 +33,9 @@ final class Replica {
     private boolean hasEnded;
     private boolean hasToldOfUndoneWrite;
     private long snapshotWithoutApplication;
+    private int version;
+    private int history;
+    private Runnable onCrash = () -> {};
 
     Replica(Member self, Group group) {
         this.self = self;
@@ -89,6 +92,22 @@ final class Replica {
     /** The next process has these state machines, too. */
     void install(Set<Machine> machines) {
         program.addAll(machines);
+        version = group.raisesVersions() ? version + 1 : 1;
+    }
+
+    /** Of the rules that the installed program knows. */
+    int version() {
+        return version;
+    }
+
+    /** How many forced clusters its log has seen, or will have once it has caught up. */
+    int history() {
+        return history;
+    }
+
+    /** The listener is told before each process goes. */
+    void onCrash(Runnable listener) {
+        onCrash = listener;
     }
 
     /** Restarts it with a program that can apply the command at this index. */
@@ -113,6 +132,7 @@ final class Replica {
     void start() {
         crash();
         world.tell(id(), () -> "starts with " + program);
+        group.noteBlankSnapshots();
         if (!ledgers.containsKey(Machine.APPLICATION)) {
             snapshotWithoutApplication = host.snapshotIndex();
         }
@@ -158,6 +178,7 @@ final class Replica {
 
     void crash() {
         if (node != null) {
+            onCrash.run();
             world.tell(id(), () -> "crashes");
             hasToldOfUndoneWrite = hasToldOfUndoneWrite();
             node = null;
@@ -172,12 +193,26 @@ final class Replica {
 
     /** Starts it on an empty disk, from which it joins the group. */
     void startEmpty() {
+        loseDisk();
+        start();
+    }
+
+    /** Its next process has an empty disk, from which it joins the group. */
+    void loseDisk() {
         crash();
         replacedNanos = world.now();
         host = world.newHost(id());
         snapshotWithoutApplication = 0;
         isFounder = false;
         isBeingReplaced = false;
-        start();
+    }
+
+    /** Its next process is of a forced cluster. */
+    void nextHistory() {
+        history++;
+    }
+
+    Member member() {
+        return self;
     }
 }

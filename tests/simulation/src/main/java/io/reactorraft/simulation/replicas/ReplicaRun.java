@@ -20,6 +20,7 @@ public final class ReplicaRun {
     private final Clients clients;
     private final Operator operator;
     private final Faults faults;
+    private final Subscribers subscribers;
 
     /**
      * How a run went.
@@ -40,6 +41,7 @@ public final class ReplicaRun {
         this.clients = new Clients(group);
         this.operator = new Operator(group, absences);
         this.faults = new Faults(group, clients, operator, absences);
+        this.subscribers = new Subscribers(group, clients);
     }
 
     /** Runs the seed on the caller's thread. {@code story} is told every step; null: nobody is. */
@@ -79,16 +81,26 @@ public final class ReplicaRun {
                 faults::failingCommand,
                 faults::any,
                 faults::any));
+        if (world.percent(5)) {
+            steps.add(faults::flood);
+        }
         while (!steps.isEmpty() && !world.hasEnded()) {
             steps.remove((int) world.between(0, steps.size() - 1L)).run();
         }
         faults.end();
-        new Ending(group, clients, operator).run();
+        Ending ending = new Ending(group, clients, operator);
+        ending.run();
+        subscribers.expectEverything();
+        if (world.percent(25) && !world.hasEnded()) {
+            new ForcedCluster(group, clients, ending).run();
+            subscribers.expectEverything();
+        }
     }
 
     private void found(Set<Machine> machines) {
         group.replicas().forEach(replica -> replica.install(machines));
         group.replicas().forEach(Replica::start);
+        subscribers.begin();
         if (!group.await(30_000, () -> group.leader().isPresent())) {
             world.violation("the first members elect no leader");
         }

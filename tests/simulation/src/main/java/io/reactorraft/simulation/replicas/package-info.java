@@ -5,6 +5,8 @@
  *   ReplicaRun     one seed: the upgrades, the faults between them, and the end
  *   Faults         one fault at a time
  *   Clients        propose and read
+ *   Subscribers    follow the committed commands on any member; StreamOracle judges what they are told
+ *   ForcedCluster  ends some runs with a new history
  *   Operator       reads alarms, and does what the manual says: skip, restart, replace
  *   Group          the members, each a Replica whose state machines are Ledgers
  *   Oracle         compares all states, results and reads with the CommittedLog

@@ -53,6 +53,7 @@ public final class SimulatedDisk implements LogStore {
     private boolean mayFill;
     private boolean full;
     private long refusals;
+    private long installedIndex;
     private boolean filled; // at some time since the process began
     private boolean failsNext;
     private boolean acknowledgesEarly;
@@ -300,12 +301,18 @@ public final class SimulatedDisk implements LogStore {
                     return this.<Object>work(
                             () -> {
                                 log(groupId).install(snapshot);
+                                installedIndex = snapshot.getIndex();
                                 return NOTHING;
                             },
                             true,
                             true);
                 })
                 .then();
+    }
+
+    /** The index of the latest snapshot of a leader that has replaced a log; 0: none has. */
+    public long installedIndex() {
+        return installedIndex;
     }
 
     /** This node's own snapshot is durable; the log may be compacted up to it. */
