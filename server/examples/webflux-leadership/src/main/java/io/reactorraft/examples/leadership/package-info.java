@@ -1,4 +1,4 @@
-/** A WebFlux application whose instances share a leader, a scheduled job, a lock and a counter. */
+/** A WebFlux application whose instances share a leader, a scheduled job, a lock, a counter and a message board. */
 @NullMarked
 package io.reactorraft.examples.leadership;
 

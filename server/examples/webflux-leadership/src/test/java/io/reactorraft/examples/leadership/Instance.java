@@ -2,6 +2,7 @@ package io.reactorraft.examples.leadership;
 
 import io.reactorraft.Leadership;
 import io.reactorraft.harness.Java;
+import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
@@ -27,6 +30,7 @@ final class Instance implements AutoCloseable {
     private final String id;
     private final Path log;
     private final Process process;
+    private final String url;
     private final WebClient http;
     private final List<Leadership> shown = new CopyOnWriteArrayList<>();
     private final Sinks.Empty<Void> streamCompleted = Sinks.empty();
@@ -39,10 +43,22 @@ final class Instance implements AutoCloseable {
         this.id = id;
         this.log = log;
         this.process = process;
-        this.http = WebClient.create("http://localhost:" + port);
+        this.url = "http://localhost:" + port;
+        this.http = WebClient.create(url);
     }
 
-    static Instance start(String id, Path directory, String members, int port) {
+    /** Returns before they answer. */
+    static List<Instance> startThree(Path directory) throws IOException {
+        List<Integer> ports = FreePorts.find(6);
+        String members = IntStream.range(0, 3)
+                .mapToObj(i -> "n" + (i + 1) + "=localhost:" + ports.get(i))
+                .collect(Collectors.joining(","));
+        return IntStream.range(0, 3)
+                .mapToObj(i -> start("n" + (i + 1), directory, members, ports.get(3 + i)))
+                .toList();
+    }
+
+    private static Instance start(String id, Path directory, String members, int port) {
         Path log = directory.resolve(id + ".log");
         try {
             Process process = new ProcessBuilder(Java.quick()
@@ -65,6 +81,14 @@ final class Instance implements AutoCloseable {
 
     String id() {
         return id;
+    }
+
+    String url() {
+        return url;
+    }
+
+    BoardClient board() {
+        return new BoardClient(http);
     }
 
     /** Opens the stream of leadership, which then stays open. */

@@ -13,6 +13,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
+import org.springframework.context.annotation.Import;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Flux;
@@ -23,6 +24,7 @@ import reactor.test.StepVerifier;
 @ExtendWith(NothingBlocks.class)
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @AutoConfigureTestRaft
+@Import(BoardInTestRaft.class)
 @DirtiesContext // ends the job
 class JobAndLockTest {
     private static final Duration SOON = Duration.ofMinutes(1);

@@ -1,20 +1,21 @@
 package io.reactorraft.examples.leadership;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.reactorraft.Leadership;
-import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,9 @@ class LeadershipApplicationTest {
 
         Instance first = settled(instances);
         long term = first.job().term();
+        post(first, "before the kill");
+        BoardClient.Event last = requireNonNull(first.board().events(null).blockFirst(SOON));
+        assertThat(last.text()).isEqualTo("board [before the kill]");
         first.kill();
         List<Instance> left = instances.stream().filter(each -> each != first).toList();
         Instance second = settled(left);
@@ -72,8 +76,28 @@ class LeadershipApplicationTest {
                     .isSorted();
         }
 
-        shutsDownQuickly(second);
-        shutsDownQuickly(follower);
+        post(second, "after the kill");
+        for (Instance each : List.of(second, follower)) {
+            List<String> shown = new CopyOnWriteArrayList<>();
+            CompletableFuture<Void> end = each.board()
+                    .events(last.id())
+                    .doOnNext(event -> shown.add(event.text()))
+                    .then()
+                    .toFuture();
+            await("the board goes on at " + each.id(), () -> !shown.isEmpty());
+            shutsDownQuickly(each);
+            assertThat(end).as("an orderly end of the board's stream").succeedsWithin(SOON);
+            assertThat(shown).containsExactly("message [after the kill]");
+        }
+    }
+
+    /** Only after 503 is it safe to post again. */
+    private void post(Instance at, String text) {
+        await("'" + text + "' is posted", () -> at.board()
+                .post(text)
+                .onErrorComplete(WebClientResponseException.ServiceUnavailable.class)
+                .blockOptional(SOON)
+                .isPresent());
     }
 
     /** With open streams, whether it leads or follows, with a majority or without. */
@@ -83,13 +107,7 @@ class LeadershipApplicationTest {
     }
 
     private void startThree() throws IOException {
-        List<Integer> ports = FreePorts.find(6);
-        String members = IntStream.range(0, 3)
-                .mapToObj(i -> "n" + (i + 1) + "=localhost:" + ports.get(i))
-                .collect(Collectors.joining(","));
-        for (int i = 0; i < 3; i++) {
-            instances.add(Instance.start("n" + (i + 1), directory, members, ports.get(3 + i)));
-        }
+        instances.addAll(Instance.startThree(directory));
         for (Instance each : instances) {
             await(each.id() + " answers", each::answers);
             each.listen();
