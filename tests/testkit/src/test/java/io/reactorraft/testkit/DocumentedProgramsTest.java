@@ -72,7 +72,7 @@ class DocumentedProgramsTest {
         }
     }
 
-    private static StateMachine<?, ?> counter(ClassLoader loader) {
+    static StateMachine<?, ?> counter(ClassLoader loader) {
         try {
             Constructor<?> made = loader.loadClass("Counter").getDeclaredConstructor();
             made.setAccessible(true);
@@ -103,7 +103,7 @@ class DocumentedProgramsTest {
     }
 
     /** The Java block of the page that declares this class. */
-    private static String programNamed(String name, Path page) throws IOException {
+    static String programNamed(String name, Path page) throws IOException {
         Matcher blocks = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(page));
         while (blocks.find()) {
             if (blocks.group(1).contains("class " + name + " ")) {
@@ -114,6 +114,10 @@ class DocumentedProgramsTest {
     }
 
     private void compile(String name, String source) throws IOException {
+        compile(directory, name, source);
+    }
+
+    static void compile(Path directory, String name, String source) throws IOException {
         Path file = Files.writeString(directory.resolve(name + ".java"), source);
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter said = new StringWriter();

@@ -2,6 +2,7 @@ package io.reactorraft.examples.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.RaftNode;
 import io.reactorraft.spring.test.TestRaftAutoConfiguration;
 import io.reactorraft.testkit.NothingBlocks;
 import io.reactorraft.testkit.TestRaft;
@@ -29,10 +30,14 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.http.MediaType;
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
 
 /**
  * The pages for embedders show controllers and a state machine. They are compiled from the text of those pages and answer requests, and no
@@ -46,7 +51,8 @@ class DocumentedControllerTest {
     /** What the page about Spring Boot leaves to the reader. */
     private static final String ORDERS = """
             import io.reactorraft.*;
-            import io.reactorraft.spring.JsonCodecs;
+            import io.reactorraft.RaftNode;
+import io.reactorraft.spring.JsonCodecs;
             import java.nio.ByteBuffer;
             import org.springframework.http.ResponseEntity;
             import org.springframework.web.bind.annotation.*;
@@ -162,6 +168,49 @@ class DocumentedControllerTest {
             assertThat(answer(add)).startsWith("503 ");
             assertThat(answer(count)).startsWith("503 ");
         }
+    }
+
+    @Test
+    @SuppressWarnings("unchecked")
+    void theEventsForABrowserResumeAndEndWithTheApplication() throws Exception {
+        write("Counter", programNamed("Counter", "state-machines.md"));
+        write("CounterEvents", programNamed("CounterEvents", "commits.md"));
+        compile("Counter", "CounterEvents");
+        try (URLClassLoader shown = new URLClassLoader(
+                        new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
+                ConfigurableApplicationContext application =
+                        application(shown.loadClass("Counter"), shown.loadClass("CounterEvents"))) {
+            WebClient http = WebClient.create(
+                    "http://localhost:" + application.getEnvironment().getProperty("local.server.port") + "/events");
+            RaftNode<Long, Long> node = application.getBean(RaftNode.class);
+            List<String> ids = Flux.just(5L, 2L)
+                    .concatMap(node::proposeAt)
+                    .map(written -> written.position().toString())
+                    .toStream()
+                    .toList();
+            assertThat(events(http.get()).blockFirst(SOON)).startsWith("total 7 ");
+            assertThat(events(resuming(http, "0123456789abcdef-1")).blockFirst(SOON))
+                    .startsWith("total 7 ");
+            assertThat(answer(resuming(http, "17"))).startsWith("400 ").contains("'17' is no position");
+            application.getBean(TestRaft.class).loseLeadership();
+            assertThat(answer(http.get())).isEqualTo("200 ");
+            events(resuming(http, ids.get(0)))
+                    .as(StepVerifier::create)
+                    .expectNext("added 2 " + ids.get(1))
+                    .then(application::stop)
+                    .expectComplete()
+                    .verify(SOON);
+        }
+    }
+
+    private static WebClient.RequestHeadersSpec<?> resuming(WebClient http, String id) {
+        return http.get().accept(MediaType.TEXT_EVENT_STREAM).header("Last-Event-ID", id);
+    }
+
+    private static Flux<String> events(WebClient.RequestHeadersSpec<?> request) {
+        return request.retrieve()
+                .bodyToFlux(new ParameterizedTypeReference<ServerSentEvent<Long>>() {})
+                .map(event -> event.event() + " " + event.data() + " " + event.id());
     }
 
     @Test
