@@ -113,8 +113,10 @@ public final class Chromium implements AutoCloseable {
 
     /** Opens a window with an empty page. Answers the session in which that page takes commands. */
     public String openWindow() {
-        String page = field("targetId", send("", "Target.createTarget", "{\"url\":\"about:blank\",\"newWindow\":true}"));
-        return field("sessionId", send("", "Target.attachToTarget", "{\"targetId\":\"" + page + "\",\"flatten\":true}"));
+        String page =
+                field("targetId", send("", "Target.createTarget", "{\"url\":\"about:blank\",\"newWindow\":true}"));
+        return field(
+                "sessionId", send("", "Target.attachToTarget", "{\"targetId\":\"" + page + "\",\"flatten\":true}"));
     }
 
     private static String field(String name, String answer) {

@@ -73,7 +73,8 @@ class DocumentedCommitsTest {
         String follower = aFollower();
         List<Long> totals = new ArrayList<>();
         cluster.isolate(follower);
-        CompletableFuture<Void> end = this.<Long>call("LiveTotal", cluster.node(follower), cluster.stateMachine(follower))
+        CompletableFuture<Void> end = this.<Long>call(
+                        "LiveTotal", cluster.node(follower), cluster.stateMachine(follower))
                 .doOnNext(totals::add)
                 .then()
                 .toFuture();

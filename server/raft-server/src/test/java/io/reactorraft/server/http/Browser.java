@@ -49,7 +49,8 @@ final class Browser implements AutoCloseable {
     }
 
     void resize(int width, int height) {
-        send("Emulation.setDeviceMetricsOverride",
+        send(
+                "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 700));
     }
 
@@ -65,15 +66,14 @@ final class Browser implements AutoCloseable {
     }
 
     private byte[] picture(Map<String, ?> options) {
-        String data =
-                send("Page.captureScreenshot", options).path("data").asText();
+        String data = send("Page.captureScreenshot", options).path("data").asText();
         return Base64.getDecoder().decode(data);
     }
 
     /** The value of an expression, which may be a promise. */
     JsonNode evaluate(String expression) {
-        JsonNode result = send("Runtime.evaluate",
-                Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
+        JsonNode result =
+                send("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
         assertThat(result.has("exceptionDetails")).as(result.toString()).isFalse();
         return result.path("result").path("value");
     }
@@ -105,7 +105,8 @@ final class Browser implements AutoCloseable {
         int code = requireNonNull(KEY_CODES.get(key), key);
         String text = key.equals("Enter") ? "\r" : "";
         for (String type : List.of(text.isEmpty() ? "rawKeyDown" : "keyDown", "keyUp")) {
-            send("Input.dispatchKeyEvent",
+            send(
+                    "Input.dispatchKeyEvent",
                     Map.of("type", type, "key", key, "code", key, "windowsVirtualKeyCode", code, "text", text));
         }
     }

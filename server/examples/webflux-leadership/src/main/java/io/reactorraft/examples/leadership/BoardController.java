@@ -34,7 +34,8 @@ class BoardController {
     private static final Flux<ServerSentEvent<List<String>>> HEARTBEATS = Flux.interval(
                     Duration.ZERO, Duration.ofSeconds(15))
             .onBackpressureDrop()
-            .map(beat -> ServerSentEvent.<List<String>>builder().comment("alive").build());
+            .map(beat ->
+                    ServerSentEvent.<List<String>>builder().comment("alive").build());
 
     private final RaftNode<?, ?> node;
     private final RaftPart<Board, String, Long> board;
@@ -74,7 +75,8 @@ class BoardController {
             @RequestParam(name = "after", required = false) @Nullable String parameter) {
         String last = header == null ? parameter : header;
         Flux<ServerSentEvent<List<String>>> anew = board.readAt(Board::messages)
-                .flatMapMany(now -> after(now.position()).startWith(Mono.just(event("board", now.position(), now.value()))));
+                .flatMapMany(
+                        now -> after(now.position()).startWith(Mono.just(event("board", now.position(), now.value()))));
         return (last == null ? anew : after(position(last)).onErrorResume(GapException.class, gap -> anew))
                 .mergeWith(HEARTBEATS)
                 // The browser then connects again, with the id of its last event.

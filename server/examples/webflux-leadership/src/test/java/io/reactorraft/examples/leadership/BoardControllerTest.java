@@ -48,7 +48,8 @@ class BoardControllerTest {
         String[] position = new String[1];
         board.events(null)
                 .as(StepVerifier::create)
-                .assertNext(whole -> assertThat(whole.text()).startsWith("board [").endsWith("earlier]"))
+                .assertNext(
+                        whole -> assertThat(whole.text()).startsWith("board [").endsWith("earlier]"))
                 .then(() -> {
                     assertThat(answer(board.posting(" "))).startsWith("422 ").contains("1 to 280 characters");
                     assertThat(answer(board.posting("x".repeat(Board.MAX_CHARACTERS + 1))))
@@ -56,8 +57,8 @@ class BoardControllerTest {
                     raft.moveLeadershipTo("n2");
                     position[0] = post(" two\n\nid: lines ü");
                 })
-                .assertNext(next -> assertThat(next)
-                        .isEqualTo(new BoardClient.Event(position[0], "message [ two\n\nid: lines ü]")))
+                .assertNext(next ->
+                        assertThat(next).isEqualTo(new BoardClient.Event(position[0], "message [ two\n\nid: lines ü]")))
                 .thenCancel()
                 .verify(SOON);
     }
@@ -67,7 +68,11 @@ class BoardControllerTest {
         String seen = post("seen");
         post("missed");
         post("missed, too");
-        assertThat(board.events(seen).take(2).map(BoardClient.Event::text).collectList().block(SOON))
+        assertThat(board.events(seen)
+                        .take(2)
+                        .map(BoardClient.Event::text)
+                        .collectList()
+                        .block(SOON))
                 .containsExactly("message [missed]", "message [missed, too]");
     }
 

@@ -61,12 +61,17 @@ class BoardInBrowserTest {
             awaitAllMessagesIn(windows);
             assertThat(windows).allMatch(each -> each.is("!document.querySelector('img, b')"));
 
-            Window moved =
-                    windows.stream().filter(each -> each.first.leads()).findFirst().orElseThrow();
-            List<Window> others = windows.stream().filter(each -> !each.equals(moved)).toList();
+            Window moved = windows.stream()
+                    .filter(each -> each.first.leads())
+                    .findFirst()
+                    .orElseThrow();
+            List<Window> others =
+                    windows.stream().filter(each -> !each.equals(moved)).toList();
             killWhileOthersPost(moved, others.get(0));
             awaitAllMessagesIn(windows);
-            assertThat(moved.is("kept.isConnected")).as("the board was not loaded again").isTrue();
+            assertThat(moved.is("kept.isConnected"))
+                    .as("the board was not loaded again")
+                    .isTrue();
             assertThat(moved.text("#status")).startsWith("Connected to http://").doesNotEndWith(moved.first.url());
             post(moved, "Hello from the page that has moved");
             awaitAllMessagesIn(windows);
@@ -137,7 +142,8 @@ class BoardInBrowserTest {
         long end = System.nanoTime() + SOON.toNanos();
         while (!reached.getAsBoolean()) {
             assertThat(System.nanoTime())
-                    .as(() -> what + "\n" + instances.stream().map(Instance::said).toList())
+                    .as(() ->
+                            what + "\n" + instances.stream().map(Instance::said).toList())
                     .isLessThan(end);
             LockSupport.parkNanos(20_000_000);
         }
@@ -193,7 +199,8 @@ class BoardInBrowserTest {
         void savePicture() throws IOException {
             String file = System.getProperty("raft.picture");
             if (file != null) {
-                String data = send("Page.captureScreenshot", Map.of()).path("data").asString();
+                String data =
+                        send("Page.captureScreenshot", Map.of()).path("data").asString();
                 Files.write(Path.of(file), Base64.getDecoder().decode(data));
             }
         }

@@ -93,11 +93,13 @@ class LeadershipApplicationTest {
 
     /** Only after 503 is it safe to post again. */
     private void post(Instance at, String text) {
-        await("'" + text + "' is posted", () -> at.board()
-                .post(text)
-                .onErrorComplete(WebClientResponseException.ServiceUnavailable.class)
-                .blockOptional(SOON)
-                .isPresent());
+        await(
+                "'" + text + "' is posted",
+                () -> at.board()
+                        .post(text)
+                        .onErrorComplete(WebClientResponseException.ServiceUnavailable.class)
+                        .blockOptional(SOON)
+                        .isPresent());
     }
 
     /** With open streams, whether it leads or follows, with a majority or without. */

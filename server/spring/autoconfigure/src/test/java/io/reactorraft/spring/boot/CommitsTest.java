@@ -221,10 +221,13 @@ class CommitsTest {
         });
         CompletableFuture<Long> next = new CompletableFuture<>();
         application
-                .withBean("waits", BeanFactoryAware.class, () -> beans -> next.complete(node(beans)
-                        .committed(stored.join())
-                        .map(Committed::command)
-                        .blockFirst(Soon.LIMIT)))
+                .withBean(
+                        "waits",
+                        BeanFactoryAware.class,
+                        () -> beans -> next.complete(node(beans)
+                                .committed(stored.join())
+                                .map(Committed::command)
+                                .blockFirst(Soon.LIMIT)))
                 .run(context -> assertThat(next).isCompletedWithValue(7L));
     }
 }
