@@ -13,6 +13,8 @@
 
   <properties>
     <main.class>io.reactorraft.benchmarks.load.ContenderMain</main.class>
+    <!-- Packing all the other systems takes long, and no test needs them. -->
+    <peers.jar.skip>false</peers.jar.skip>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- The other systems get the libraries that they were built for, and these do not converge. -->
     <netty.version>4.1.118.Final</netty.version>
@@ -138,6 +140,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
+          <skip>${peers.jar.skip}</skip>
           <filters combine.children="append">
             <filter>
               <artifact>io.reactorraft:raft-benchmarks</artifact>

@@ -151,7 +151,7 @@ public abstract sealed class RaftException extends RuntimeException {
         }
     }
 
-    /** The node does not run: it was never started, was stopped or removed, or has failed; see the cause. */
+    /** The node was never started, was stopped or removed, or has failed, or its state machine has halted; see the cause. */
     public static final class Stopped extends RaftException {
         private static final long serialVersionUID = 1;
 

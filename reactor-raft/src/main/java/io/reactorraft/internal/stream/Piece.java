@@ -14,10 +14,10 @@ import java.util.List;
  * Consecutive commands of one state machine, decoded once for all cursors that come by.
  *
  * @param effects by which the commands were chosen; the piece is void once a snapshot has replaced them
- * @param commands at least one
+ * @param commands at least one, from the index {@code first} to the index {@code last}
  * @param bytes about what the commands take in the heap
  */
-record Piece<C>(Machine<C, ?> machine, Effects effects, List<Committed<C>> commands, long bytes) {
+record Piece<C>(Machine<C, ?> machine, Effects effects, List<Committed<C>> commands, long first, long last, long bytes) {
     private static final int COMMAND_OVERHEAD_BYTES = 128;
 
     /** Decodes those of the wanted commands that are among the entries. Both lists begin at the same index. */
@@ -39,16 +39,13 @@ record Piece<C>(Machine<C, ?> machine, Effects effects, List<Committed<C>> comma
             commands.add(new Committed<>(entry.getTerm(), entry.getIndex(), time, effect.version(), command));
             bytes += entry.getData().size() + COMMAND_OVERHEAD_BYTES;
         }
-        return new Piece<>(machine, effects, commands, bytes);
+        return new Piece<>(machine, effects, commands, first, commands.get(commands.size() - 1).index(), bytes);
     }
 
     /** Whether the command of this state machine at this index is here. */
     @SuppressWarnings("ReferenceEquality") // a node has one object for each state machine
     boolean has(Machine<?, ?> wanted, Effects current, long index) {
-        return wanted == machine
-                && current == effects
-                && index >= commands.get(0).index()
-                && index <= commands.get(commands.size() - 1).index();
+        return index >= first && index <= last && wanted == machine && current == effects;
     }
 
     /** The place in {@link #commands} of the command at this index. */

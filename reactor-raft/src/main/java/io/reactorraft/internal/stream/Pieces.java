@@ -37,6 +37,7 @@ final class Pieces {
     private final ArrayDeque<Piece<?>> kept = new ArrayDeque<>(); // the newest first
     private final Set<Cursor<?>> waiting = new LinkedHashSet<>();
     private long keptBytes;
+    private long highestIndex; // of all pieces so far: a cursor that has caught up need not search them
     private boolean isReading;
     private boolean wasUsed;
 
@@ -48,6 +49,9 @@ final class Pieces {
     @SuppressWarnings("unchecked") // the piece is of this state machine
     <C> @Nullable Piece<C> find(Machine<C, ?> machine, Effects effects, long index) {
         wasUsed = true;
+        if (index > highestIndex) {
+            return null;
+        }
         for (Piece<?> piece : kept) {
             if (piece.has(machine, effects, index)) {
                 return (Piece<C>) piece;
@@ -119,6 +123,7 @@ final class Pieces {
         }
         kept.addFirst(piece);
         keptBytes += piece.bytes();
+        highestIndex = Math.max(highestIndex, piece.last());
         wasUsed = true;
         while (kept.size() > MAX_KEPT || (kept.size() > 1 && keptBytes > budget())) {
             keptBytes -= kept.removeLast().bytes();

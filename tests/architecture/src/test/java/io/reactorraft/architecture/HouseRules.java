@@ -189,6 +189,7 @@ final class HouseRules {
 
     static final ArchRule SPRING_KNOWS_THE_LIBRARIES_FROM_OUTSIDE = usesOnly(
             "spring",
+            "stream",
             "spi",
             "proto",
             "rsocket",

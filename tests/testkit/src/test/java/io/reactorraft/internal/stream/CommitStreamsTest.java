@@ -202,6 +202,37 @@ class CommitStreamsTest {
     }
 
     @Test
+    void aLongReplayLetsOtherSignalsPassAndReadsALimitedRange() {
+        Told.of(cluster.node(leader).proposeAll(Flux.range(0, 3_000).map(String::valueOf)).then());
+        cluster.pass(Duration.ofSeconds(5));
+        cluster.log(leader).readsAtMost(Integer.MAX_VALUE);
+        AtomicInteger reads = new AtomicInteger();
+        cluster.log(leader).readsAfter(Mono.fromRunnable(reads::incrementAndGet));
+        List<String> order = new ArrayList<>();
+        for (String name : List.of("first", "second")) {
+            cluster.node(leader).committed(begin).subscribe(command -> order.add(name), error -> {});
+        }
+        cluster.pass(SECOND);
+
+        assertThat(order).hasSize(6_000);
+        assertThat(order.indexOf("second")).isEqualTo(Cursor.MAX_PER_TURN);
+        assertThat(reads).hasValue(1 + 3_000 / Pieces.MAX_READ_ENTRIES);
+    }
+
+    @Test
+    void commandsBeyondTheLimitOfMemoryAreReadAgain() {
+        String large = "x".repeat((int) Pieces.MAX_KEPT_BYTES / 4);
+        write(large, large, large, large, large);
+        AtomicInteger reads = new AtomicInteger();
+        cluster.log(leader).readsAfter(Mono.fromRunnable(reads::incrementAndGet));
+        Flux<Committed<String>> all = cluster.node(leader).committed(begin).take(5);
+        Told<Long> twice = Told.of(all.concatWith(all).count()).after(cluster);
+
+        assertThat(twice.value()).isEqualTo(10);
+        assertThat(reads).hasValue(10);
+    }
+
+    @Test
     void aReadThatFailsEndsTheStreamAndNotTheNode() {
         write("a");
         IllegalStateException refused = new IllegalStateException("too many reads wait");
