@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
  * order in which things happened. They never arrive on the loop's or the log's thread, nor on the apply thread unless
  * {@link StateMachine#needsOneThread} is false.
  * <li>Cancelling a subscription does not stop what it has begun.
- * <li>A failure is a {@link RaftException} in {@code onError}. Misuse is an {@link IllegalArgumentException} at once.
+ * <li>A failure is a {@link RaftException} in {@code onError}, or a {@link GapException} for a position. Misuse is an {@link IllegalArgumentException} at once.
  * </ul>
  *
  * @param <C> commands of the state machine
@@ -322,14 +322,15 @@ public interface RaftNode<C, R> {
      * once this node has applied it. Works on any member, with a position of any member. So it lacks rejected and skipped commands, the
      * retries of a session, and the commands of parts. The indices have holes.
      *
-     * <p>The commands are read from the log as they are requested, so a slow subscriber has no queue and delays nobody. Subscribers may get
-     * the same command object, and must not change it. The stream waits for {@link #ready}, and for a position that this node has yet to
+     * <p>The commands are read from the log as they are requested, so a subscriber that requests slowly has no queue and delays
+     * nobody. Slow work in {@code onNext} needs {@code publishOn}, as for every signal. Subscribers may get the same command object, and must
+     * not change it. The stream waits for {@link #ready}, and for a position that this node has yet to
      * reach. It never completes.
      *
      * <p>Errors: {@link GapException} if commands may be missing or were undone; {@link RaftException.Stopped} if the node ends or its
      * state machine halts; {@link RaftException.NotLeader} if it is quarantined ({@link Alarm.Kind#TWO_HISTORIES}); {@link
      * RaftException.Overloaded} if too many streams are open. After a {@link RaftException}, go on from the same position, here or on another
-     * member.
+     * member. If the log cannot be read, or the codec throws, that is the error.
      */
     default Flux<Committed<C>> committed(Position after) {
         return Flux.error(new UnsupportedOperationException("this implementation of RaftNode has no positions"));
@@ -344,7 +345,7 @@ public interface RaftNode<C, R> {
     }
 
     /**
-     * Reads this node's state once it has reached a position, without asking the leader. With the position of its last write or read, a
+     * Reads this node's state once it has reached a position. A node that is {@link #ready} does not ask the leader. With the position of its last write or read, a
      * client sees its own writes on any member, and never sees an older state. It may not see later writes of others.
      *
      * <p>Errors: {@link GapException} if the position is of another history, or may have been undone; {@link RaftException.Overloaded} if

@@ -25,6 +25,10 @@ public final class Effects {
     private final TreeMap<Long, Long> skips = new TreeMap<>();
 
     private long knownAfter;
+    private boolean awaitsOrigin;
+    private volatile long origin;
+    private volatile Object edition = new Object();
+    private volatile boolean isReplaced;
 
     /**
      * A command that took effect.
@@ -36,6 +40,46 @@ public final class Effects {
     /** Knows nothing of the entries up to this index. */
     public Effects(long knownAfter) {
         this.knownAfter = knownAfter;
+    }
+
+    /** Of a log that no leader has written to yet. */
+    public static Effects atTheBeginning(long knownAfter) {
+        Effects effects = new Effects(knownAfter);
+        effects.begunAnew();
+        return effects;
+    }
+
+    /** The group was founded or forced. Its next leader's mark becomes its origin. */
+    public synchronized void begunAnew() {
+        awaitsOrigin = true;
+        origin = 0;
+    }
+
+    /** A leader has begun its term with this random mark. */
+    public synchronized void led(long mark) {
+        if (awaitsOrigin) {
+            awaitsOrigin = false;
+            origin = mark;
+        }
+    }
+
+    /** Tells this beginning of the group from others on the same disks. It is 0 if it is not known: releases up to 0.5 do not keep it. */
+    public long origin() {
+        return origin;
+    }
+
+    /** Changes when {@link #undoneAt} may answer otherwise for an index that is applied. Each object of this class has its own. */
+    public Object edition() {
+        return edition;
+    }
+
+    /** A snapshot has replaced the state. After a skip, this record may have commands that are undone. */
+    public void replaced() {
+        isReplaced = true;
+    }
+
+    public boolean isReplaced() {
+        return isReplaced;
     }
 
     /** The state machine of this part has returned from the command. The application's own state machine is the part without a name. */
@@ -53,6 +97,9 @@ public final class Effects {
 
     /** The entry at {@code skipIndex} has every replica pass over the entry at {@code index}. */
     public synchronized void skipped(long index, long skipIndex) {
+        if (skipIndex != NONE && !skips.containsKey(index)) { // a snapshot without effects has passed over it
+            edition = new Object();
+        }
         skips.merge(index, skipIndex, Math::min);
         if (skips.size() > RuntimeState.MAX_PASSED_OVER) {
             Map.Entry<Long, Long> oldest = skips.pollFirstEntry();
@@ -108,12 +155,17 @@ public final class Effects {
                 .setKnownAfter(knownAfter)
                 .addAllTimes(leastTimes.capture())
                 .addAllSkips(Steps.capture(skips));
+        if (awaitsOrigin || origin != 0) {
+            captured.setOrigin(origin);
+        }
         parts.forEach((name, part) -> captured.addParts(part.capture(name)));
         return captured.build();
     }
 
     public static Effects of(CommandEffects captured) {
         Effects effects = new Effects(captured.getKnownAfter());
+        effects.origin = captured.getOrigin();
+        effects.awaitsOrigin = captured.hasOrigin() && captured.getOrigin() == 0;
         effects.leastTimes.restore(captured.getTimesList());
         captured.getSkipsList().forEach(skip -> effects.skips.put(skip.getIndex(), skip.getValue()));
         captured.getPartsList().forEach(part -> effects.parts.put(part.getPart(), PartEffects.of(part)));

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
  * <p>Its text, such as {@code 9f3c2a1be07d4c55-1234}, needs no escaping in a URL or in the header {@code Last-Event-ID}.
  *
  * @param history 16 hexadecimal digits that tell this log from the logs of other groups, and from the log that the group had before a
- *     restore or a forced cluster. Such logs use the same indices again
+ *     restore or a forced cluster. Such logs use the same indices again. Leave comparing them to the node: after an upgrade from
+ *     release 0.5, the last digits may differ between members
  */
 public record Position(String history, long index) implements Serializable {
     private static final Pattern HISTORY = Pattern.compile("[0-9a-f]{16}");

@@ -38,6 +38,7 @@ public final class MemoryLog implements LogStore, LogView {
     private Duration syncTime = Duration.ofMillis(1);
     private Duration rangeTime = Duration.ofMillis(1);
     private Mono<Void> opening = Mono.empty();
+    private int mostRead = 10;
     private Mono<Void> reading = Mono.empty();
     private @Nullable RuntimeException failure;
     private boolean marksRefused;
@@ -136,6 +137,11 @@ public final class MemoryLog implements LogStore, LogView {
     /** What every later read waits for, or fails with. */
     public void readsAfter(Mono<Void> first) {
         reading = first;
+    }
+
+    /** How many entries one read answers at most from now on. */
+    public void readsAtMost(int entries) {
+        mostRead = entries;
     }
 
     /** How long a read of more than one entry takes from now on. */
@@ -317,7 +323,7 @@ public final class MemoryLog implements LogStore, LogView {
     public Mono<List<Entry>> read(String groupId, long from, long to, long maxBytes) {
         requireOpen();
         return reading.then(to - from > 1 ? rangeRead() : Mono.delay(Duration.ofMillis(1), scheduler))
-                .flatMap(late -> store.read(groupId, from, Math.min(to, from + 10), maxBytes));
+                .flatMap(late -> store.read(groupId, from, Math.min(to, from + mostRead), maxBytes));
     }
 
     @Override

@@ -7,9 +7,9 @@ import java.time.Duration;
  *
  * @param chunkBytes what is read and written at a time. 1 MiB
  * @param maxStreams snapshots that may be written and read at a time. 16, of which reads or writes alone take three quarters. Others wait
- *     for their turn
+ *     for their turn. One that stands still for a second does not count until it goes on
  * @param maxQueued reads, writes and questions of one group that may wait for their turn. 1,024
- * @param maxWait how long a snapshot's content may stand still, and how long a reader that stands still keeps its turn. 30 s
+ * @param maxWait how long a snapshot's content may stand still. 30 s
  * @param reserveBytes what a snapshot leaves free of the disk for the log, or a tenth of the disk where that is less; unless the
  *     log has no room already. 128 MiB, two segments
  */

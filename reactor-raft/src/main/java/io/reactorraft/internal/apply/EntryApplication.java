@@ -117,6 +117,9 @@ public final class EntryApplication<R> {
     private boolean applyPayload(Entry entry, Payload payload) throws InvalidProtocolBufferException {
         long before = shared.timeMillis();
         shared.entered(payload);
+        if (payload.getTermMark() != 0) {
+            state.effects().led(payload.getTermMark());
+        }
         state.requireKnown(shared.rulesVersion());
         if (shared.timeMillis() < before) {
             state.timeSetBack(Instant.ofEpochMilli(shared.timeMillis()));

@@ -62,7 +62,7 @@ final class NodeStop {
         RaftException.Stopped why = node.lifecycle().why();
         parts.proposals().refuse(why);
         parts.reads().refuse(why);
-        parts.streams().end();
+        parts.streams().end(why);
         Mono<Void> leave = node.lifecycle().hasFailed() ? Mono.empty() : leave();
         return run(leave, Mono.defer(this::endParts).subscribeOn(node.threads().loop()))
                 .then(node.settings().isSelfManaged() ? Mono.fromRunnable(parts.status()::forgetPeers) : Mono.empty())

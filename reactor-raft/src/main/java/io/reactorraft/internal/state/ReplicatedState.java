@@ -47,7 +47,7 @@ public final class ReplicatedState {
     private final PartState application;
     private final RuntimeState runtime = new RuntimeState();
     private final TermStarts terms = new TermStarts();
-    private Effects effects = new Effects(0);
+    private Effects effects = Effects.atTheBeginning(0);
     private Roster roster = Roster.EMPTY;
     private long index;
     private long term;
@@ -161,6 +161,7 @@ public final class ReplicatedState {
     public void tellIfBegunAnew(Entry change) {
         MembershipChange told = MemberEntries.toldBy(change);
         if (told.getGeneration() > roster.generation()) {
+            effects.begunAnew();
             runtime.parts().entrySet().stream()
                     .filter(part -> part.getValue() != RuntimeState.FOUNDED_WITH) // else it is told when it begins
                     .forEach(part ->
@@ -320,10 +321,16 @@ public final class ReplicatedState {
         }
         GroupState whole = group.toBuilder().mergeFrom(sessions).build();
         runtime.restore(whole);
-        effects = whole.hasEffects() ? Effects.of(whole.getEffects()) : new Effects(snapshot.getIndex());
+        effects.replaced();
+        effects = whole.hasEffects() ? Effects.of(whole.getEffects()) : withoutEffects(snapshot);
         roster = Roster.of(snapshot.getConfState(), group);
         terms.restore(group.getTermStartsList());
         term = snapshot.getTerm();
         index = snapshot.getIndex();
+    }
+
+    /** A group may begin with a snapshot. Any other snapshot without effects is of an earlier release. */
+    private static Effects withoutEffects(SnapshotMetadata snapshot) {
+        return snapshot.getTerm() == Genesis.TERM ? Effects.atTheBeginning(snapshot.getIndex()) : new Effects(snapshot.getIndex());
     }
 }

@@ -4,11 +4,11 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.apply.ApplierHalt;
+import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machine;
-import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.replicated.Effects;
 import io.reactorraft.replicated.OtherStateException;
 import io.reactorraft.spi.Metric;
@@ -21,7 +21,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Operators;
 
 /**
  * The open streams of a node's committed commands.
@@ -36,36 +35,43 @@ public final class CommitStreams {
     private final Applier<?, ?> applier;
     private final Reader reader;
     private final Positions positions;
+    private final Turns turns;
     private final Pieces pieces;
     private final Cursor.Source source = new Source();
     private final Set<Cursor<?>> open = new LinkedHashSet<>(); // guarded by itself
     private final AtomicBoolean wakeWaits = new AtomicBoolean();
     private final AtomicBoolean tickWaits = new AtomicBoolean();
     private volatile int count;
+    private volatile boolean isReady;
     private volatile boolean needsTick = true; // to say once that no stream is open, or to let go of pieces
 
     public CommitStreams(NodeContext node, Applier<?, ?> applier, Reader reader) {
         this.node = node;
         this.applier = applier;
         this.reader = reader;
-        this.positions = new Positions(node.groupId(), applier, reader);
-        this.pieces = new Pieces(node, applier::view);
+        this.positions = new Positions(node.groupId(), applier, reader, () -> isReady);
+        this.turns = new Turns(node.signals());
+        this.pieces = new Pieces(node, turns, applier::view);
+        node.lifecycle().ready().subscribe(nothing -> {}, ended -> {}, () -> {
+            isReady = true;
+            wake();
+        });
     }
 
     public Positions positions() {
         return positions;
     }
 
-    /** Until it is ready, a node may apply an old part of its log, and could not judge the position. */
     public <C> Flux<Committed<C>> committed(Machine<C, ?> machine, Position after) {
-        return node.lifecycle().ready().thenMany(new Flux<Committed<C>>() {
+        return Flux.defer(() -> new Flux<Committed<C>>() {
             @Override
             public void subscribe(CoreSubscriber<? super Committed<C>> subscriber) {
                 Cursor<C> cursor = new Cursor<>(subscriber, machine, after, source);
+                cursor.announce();
                 if (add(cursor)) {
                     cursor.begin();
                 } else {
-                    Operators.error(subscriber, tooMany());
+                    subscriber.onError(tooMany());
                 }
             }
         });
@@ -103,11 +109,11 @@ public final class CommitStreams {
 
     private void wakeCursors() {
         AppliedView view = applier.view();
-        boolean isRefused = reader.staleRefusal() != null;
+        boolean isRefused = refusal() != null;
         for (Cursor<?> cursor : cursors()) {
             if (isRefused) {
                 cursor.schedule();
-            } else {
+            } else if (source.isCurrent(view)) {
                 cursor.wake(view);
             }
         }
@@ -119,19 +125,34 @@ public final class CommitStreams {
             node.signals().post(() -> {
                 tickWaits.set(false);
                 wakeCursors();
-                boolean hasEnded = node.lifecycle().refusal() != null;
-                int streams = hasEnded ? 0 : count;
-                long oldest = hasEnded ? Effects.NONE : oldestNeeded(0);
-                node.record(Metric.STREAMS_OPEN, streams);
-                node.record(Metric.STREAMS_LAG, Math.max(0, applier.view().index() - oldest + 1));
-                needsTick = pieces.dropUnused() || streams > 0;
+                measure();
+                needsTick = pieces.dropUnused() || count > 0;
             });
         }
     }
 
-    /** The node refuses requests now, so the next turn of each cursor fails it. */
-    public void end() {
-        tick();
+    private void measure() {
+        node.record(Metric.STREAMS_OPEN, count);
+        node.record(Metric.STREAMS_LAG, Math.max(0, applier.view().index() - oldestNeeded(0) + 1));
+    }
+
+    /** A stream may wait for the start. */
+    private @Nullable RaftException refusal() {
+        return node.lifecycle().state() == Lifecycle.State.NEW ? null : reader.staleRefusal();
+    }
+
+    /** The node stops. One task tells all subscribers, so that they are told before the stop completes. */
+    public void end(RaftException why) {
+        node.signals().post(() -> {
+            for (Cursor<?> cursor : cursors()) {
+                try {
+                    cursor.fail(why);
+                } catch (RuntimeException | Error ofSubscriber) {
+                    node.signals().report(ofSubscriber);
+                }
+            }
+            measure();
+        });
     }
 
     /** The lowest index after {@code floor} at which a stream has its next command; {@link Effects#NONE} if there is none. */
@@ -146,8 +167,13 @@ public final class CommitStreams {
 
     private final class Source implements Cursor.Source {
         @Override
-        public SerialQueue signals() {
-            return node.signals();
+        public Turns turns() {
+            return turns;
+        }
+
+        @Override
+        public boolean isCurrent(AppliedView view) {
+            return isReady && !view.effects().isReplaced();
         }
 
         @Override
@@ -167,7 +193,7 @@ public final class CommitStreams {
             if (halt != null && halt.cause() instanceof OtherStateException other && other.passedOver() <= index && index < halt.index()) {
                 return Positions.undone(other.passedOver(), index);
             }
-            return reader.staleRefusal();
+            return CommitStreams.this.refusal();
         }
 
         @Override

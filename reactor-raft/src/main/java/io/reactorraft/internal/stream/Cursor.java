@@ -3,8 +3,6 @@ package io.reactorraft.internal.stream;
 import io.reactorraft.Committed;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machine;
-import io.reactorraft.internal.threads.SerialQueue;
-import io.reactorraft.replicated.Effects;
 import io.reactorraft.stream.Position;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,9 +18,6 @@ import reactor.core.publisher.Operators;
  * <p><b>Threads.</b> It takes its turns on the signal thread. Any thread may request, cancel, schedule a turn, and ask where it is.
  */
 final class Cursor<C> implements Subscription {
-    /** Commands of one turn. Other signals of the node, such as a lost leadership, wait for no more than that. */
-    static final int MAX_PER_TURN = 256;
-
     private final CoreSubscriber<? super Committed<C>> subscriber;
     private final Machine<C, ?> machine;
     private final String history;
@@ -32,14 +27,17 @@ final class Cursor<C> implements Subscription {
     private volatile long index;
     private volatile boolean isOver;
 
-    /** The effects against which the index was judged. What the cursor then emits from them needs no further judgement. */
-    private @Nullable Effects judgedBy;
+    /** The edition of the effects by which the index was judged. What the cursor then emits needs no further judgement. */
+    private @Nullable Object judgedBy;
 
     /** What a cursor needs of its node. */
     interface Source {
-        SerialQueue signals();
+        Turns turns();
 
         AppliedView view();
+
+        /** Whether the view is the group's state. A node may apply an old part of its log, after its start or after a skip. */
+        boolean isCurrent(AppliedView view);
 
         Pieces pieces();
 
@@ -60,9 +58,13 @@ final class Cursor<C> implements Subscription {
         this.source = source;
     }
 
-    void begin() {
+    /** Called before anybody else knows the cursor, so that no signal can overtake this one. */
+    void announce() {
         subscriber.onSubscribe(this);
-        source.signals().post(this::takeTurn);
+    }
+
+    void begin() {
+        source.turns().add(this::takeTurn);
     }
 
     Machine<C, ?> machine() {
@@ -97,7 +99,7 @@ final class Cursor<C> implements Subscription {
 
     void schedule() {
         if (isScheduled.compareAndSet(false, true)) {
-            source.signals().post(this::takeTurn);
+            source.turns().add(this::takeTurn);
         }
     }
 
@@ -110,48 +112,50 @@ final class Cursor<C> implements Subscription {
 
     /** A skip before the index is known only once this node has applied as much. */
     private boolean isToBeJudged(AppliedView view) {
-        return (judgedBy != view.effects() && view.index() >= index)
-                || !history.equals(source.positions().history(view));
+        return (judgedBy != view.effects().edition() && view.index() >= index)
+                || !source.positions().isOfLog(history, view);
     }
 
-    private void takeTurn() {
+    private int takeTurn() {
         isScheduled.set(false);
         AppliedView view = source.view();
         if (isOver) {
             close();
-            return;
+            return 0;
         }
         Throwable failure = source.refusal(index);
-        if (failure == null && isToBeJudged(view)) {
+        boolean mayGoOn = failure == null && source.isCurrent(view);
+        if (mayGoOn && isToBeJudged(view)) {
+            judgedBy = view.effects().edition();
             failure = source.positions().gapAt(history, index, view);
-            judgedBy = view.effects();
         }
         if (failure != null) {
             fail(failure);
-        } else if (demand.get() > 0) {
-            advance(view);
+            return 0;
         }
+        return mayGoOn && demand.get() > 0 ? advance(view) : 0;
     }
 
-    private void advance(AppliedView view) {
+    private int advance(AppliedView view) {
         long next = next(view);
         if (next > view.index()) {
-            return;
+            return 0;
         }
         Piece<C> piece = source.pieces().find(machine, view.effects(), next);
         if (piece == null) {
             source.pieces().await(this);
-            return;
+            return 0;
         }
         int emitted = emit(piece.commands(), piece.placeOf(next));
         long left = demand.updateAndGet(before -> before == Long.MAX_VALUE ? before : before - emitted);
         if (left > 0 && next(view) <= view.index()) {
             schedule();
         }
+        return emitted;
     }
 
     private int emit(List<Committed<C>> commands, int from) {
-        int most = Math.min(commands.size() - from, MAX_PER_TURN);
+        int most = Math.min(commands.size() - from, Turns.MAX_PER_TURN);
         int emitted = 0;
         try {
             while (emitted < most && emitted < demand.get() && !isOver) {
@@ -167,12 +171,12 @@ final class Cursor<C> implements Subscription {
         return emitted;
     }
 
-    /** Ends the stream. The subscriber is told by a task of its own, so that it cannot disturb the caller. */
+    /** Ends the stream, and throws what the subscriber throws. */
     void fail(Throwable why) {
         close();
         if (!isOver) {
             isOver = true;
-            source.signals().post(() -> subscriber.onError(why));
+            subscriber.onError(why);
         }
     }
 

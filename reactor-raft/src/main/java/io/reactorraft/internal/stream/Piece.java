@@ -34,7 +34,15 @@ record Piece<C>(Machine<C, ?> machine, Effects effects, List<Committed<C>> comma
             }
             Entry entry = entries.get((int) (effect.index() - first));
             Payload payload = EntryApplication.payloadOf(entry);
-            C command = machine.commands().decode(payload.getBody().asReadOnlyByteBuffer());
+            C command;
+            try {
+                command = machine.commands().decode(payload.getBody().asReadOnlyByteBuffer());
+            } catch (RuntimeException unreadable) {
+                if (commands.isEmpty()) {
+                    throw unreadable;
+                }
+                break; // the commands before it are emitted, and the next piece fails
+            }
             Instant time = Instant.ofEpochMilli(Math.max(payload.getTimeMillis(), effect.leastTimeMillis()));
             commands.add(new Committed<>(entry.getTerm(), entry.getIndex(), time, effect.version(), command));
             bytes += entry.getData().size() + COMMAND_OVERHEAD_BYTES;

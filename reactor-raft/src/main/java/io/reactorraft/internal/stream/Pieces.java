@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ final class Pieces {
     private static final int MAX_KEPT = 128;
 
     private final NodeContext node;
+    private final Turns turns;
     private final Supplier<AppliedView> applied;
     private final ArrayDeque<Piece<?>> kept = new ArrayDeque<>(); // the newest first
     private final Set<Cursor<?>> waiting = new LinkedHashSet<>();
@@ -41,8 +43,9 @@ final class Pieces {
     private boolean isReading;
     private boolean wasUsed;
 
-    Pieces(NodeContext node, Supplier<AppliedView> applied) {
+    Pieces(NodeContext node, Turns turns, Supplier<AppliedView> applied) {
         this.node = node;
+        this.turns = turns;
         this.applied = applied;
     }
 
@@ -89,7 +92,7 @@ final class Pieces {
         List<Effects.Effect> wanted =
                 view.effects().from(cursor.machine().part(), next, Math.min(view.index(), next + entries - 1));
         if (wanted.isEmpty()) {
-            cursor.fail(compacted(cursor));
+            turns.add(() -> fail(cursor, compacted(cursor)));
             return;
         }
         isReading = true;
@@ -102,24 +105,29 @@ final class Pieces {
                         error -> afterRead(() -> failRead(cursor, next, error)));
     }
 
-    private void afterRead(Runnable outcome) {
-        node.signals().post(() -> {
+    /** The next read waits for the turns that this one has scheduled. Otherwise its piece could push theirs out unused. */
+    private void afterRead(IntSupplier outcome) {
+        turns.add(() -> {
             try {
-                outcome.run();
+                return outcome.getAsInt();
             } finally {
-                isReading = false;
-                readNext();
+                turns.add(this::endRead);
             }
         });
     }
 
-    private <C> void keep(Cursor<C> cursor, Effects effects, List<Effects.Effect> wanted, List<Entry> entries) {
+    private int endRead() {
+        isReading = false;
+        readNext();
+        return 0;
+    }
+
+    private <C> int keep(Cursor<C> cursor, Effects effects, List<Effects.Effect> wanted, List<Entry> entries) {
         Piece<C> piece;
         try {
             piece = Piece.of(cursor.machine(), effects, wanted, entries);
         } catch (RuntimeException unreadable) {
-            failRead(cursor, wanted.get(0).index(), unreadable);
-            return;
+            return failRead(cursor, wanted.get(0).index(), unreadable);
         }
         kept.addFirst(piece);
         keptBytes += piece.bytes();
@@ -136,15 +144,20 @@ final class Pieces {
             }
             return isServed;
         });
+        return piece.commands().size();
     }
 
-    private void failRead(Cursor<?> cursor, long index, Throwable error) {
+    private int failRead(Cursor<?> cursor, long index, Throwable error) {
         Throwable ended = node.lifecycle().refusal();
         if (ended != null) {
-            cursor.fail(ended);
-        } else {
-            cursor.fail(index < node.services().log().view(node.groupId()).firstIndex() ? compacted(cursor) : error);
+            return fail(cursor, ended);
         }
+        return fail(cursor, index < node.services().log().view(node.groupId()).firstIndex() ? compacted(cursor) : error);
+    }
+
+    private static int fail(Cursor<?> cursor, Throwable why) {
+        cursor.fail(why);
+        return 0;
     }
 
     private GapException compacted(Cursor<?> cursor) {

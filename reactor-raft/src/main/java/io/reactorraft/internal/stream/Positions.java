@@ -11,6 +11,7 @@ import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -20,15 +21,21 @@ public final class Positions {
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 
+    /** The last digits of a history stand for the group's origin, and the others for its id, its first disk and its generation. */
+    private static final int ORIGIN_BITS = 24;
+
+    private static final String UNKNOWN_ORIGIN = "0".repeat(ORIGIN_BITS / 4);
+
     private final String groupId;
     private final Applier<?, ?> applier;
     private final Reader reader;
+    private final BooleanSupplier isReady;
     private volatile @Nullable Known known;
-    private volatile boolean hasCaughtUp;
 
-    private record Known(Roster roster, String history) {}
+    private record Known(Roster roster, long origin, String history) {}
 
-    public Positions(String groupId, Applier<?, ?> applier, Reader reader) {
+    Positions(String groupId, Applier<?, ?> applier, Reader reader, BooleanSupplier isReady) {
+        this.isReady = isReady;
         this.groupId = groupId;
         this.applier = applier;
         this.reader = reader;
@@ -39,16 +46,16 @@ public final class Positions {
         return reader.read(Consistency.LINEARIZABLE, index -> new Positioned<>(query.get(), at(index)));
     }
 
-    /** A read of this node's state. Only a position of an unknown history needs the leader, and only until this node has caught up. */
+    /** A read of this node's state. Only a position of an unknown history needs the leader, and only until this node is ready. */
     public <T extends @Nullable Object> Mono<Positioned<T>> read(Position atLeast, Supplier<? extends T> query) {
-        Mono<Positioned<T>> read = Mono.defer(() -> reader.readFrom(isOfThisLog(atLeast) ? atLeast.index() : 0, index -> {
+        Mono<Positioned<T>> read = Mono.defer(() -> reader.readFrom(isOfLog(atLeast.history(), applier.view()) ? atLeast.index() : 0, index -> {
             GapException gap = gapAt(atLeast.history(), atLeast.index(), applier.view());
             if (gap != null) {
                 throw gap;
             }
             return new Positioned<T>(query.get(), at(index));
         }));
-        return Mono.defer(() -> isOfThisLog(atLeast) ? read : afterCatchingUp(read));
+        return Mono.defer(() -> atLeast.history().equals(history(applier.view())) ? read : afterCatchingUp(read));
     }
 
     /** The leader may answer before this node has applied anything, so the history must be known before the command leaves. */
@@ -58,16 +65,17 @@ public final class Positions {
 
     /** A node that applies an old part of its log shows the history of that time. */
     private <T> Mono<T> afterCatchingUp(Mono<T> request) {
-        return Mono.defer(() -> hasCaughtUp
+        return Mono.defer(() -> isReady.getAsBoolean()
                 ? request
-                : reader.read(Consistency.LINEARIZABLE, index -> index).flatMap(index -> {
-                    hasCaughtUp = true;
-                    return request;
-                }));
+                : reader.read(Consistency.LINEARIZABLE, index -> index).then(request));
     }
 
-    private boolean isOfThisLog(Position position) {
-        return position.history().equals(history(applier.view()));
+    /** A member that has loaded a snapshot of an earlier release does not know the origin, while others do. */
+    boolean isOfLog(String history, AppliedView view) {
+        String own = history(view);
+        return history.equals(own)
+                || (history.regionMatches(0, own, 0, own.length() - UNKNOWN_ORIGIN.length())
+                        && (history.endsWith(UNKNOWN_ORIGIN) || own.endsWith(UNKNOWN_ORIGIN)));
     }
 
     private Position at(long index) {
@@ -77,7 +85,7 @@ public final class Positions {
     /** Why somebody who has come as far as this index cannot go on in this state; null if nothing speaks against it. */
     @Nullable
     GapException gapAt(String history, long index, AppliedView view) {
-        if (!history.equals(history(view))) {
+        if (!isOfLog(history, view)) {
             return new GapException(
                     GapException.Kind.OTHER_HISTORY,
                     "the position " + history + "-" + index + " is not of the log of the group '" + groupId + "', whose positions"
@@ -95,25 +103,26 @@ public final class Positions {
     }
 
     @SuppressWarnings("ReferenceEquality") // a roster never changes, and comparing its members would cost more than the hash
-    String history(AppliedView view) {
+    private String history(AppliedView view) {
         Known latest = known;
-        if (latest == null || latest.roster() != view.roster()) {
-            latest = new Known(view.roster(), history(groupId, view.roster()));
+        long origin = view.effects().origin();
+        if (latest == null || latest.roster() != view.roster() || latest.origin() != origin) {
+            latest = new Known(view.roster(), origin, history(groupId, view.roster(), origin));
             known = latest;
         }
         return latest.history();
     }
 
     /**
-     * FNV-1a of what tells one log from another. The groups of a host share their data directories, so the group's id counts too. Users
+     * Tells one log from another, with the hash FNV-1a. The groups of a host share their data directories, so the group's id counts too. Users
      * store positions: never change this.
      */
-    static String history(String groupId, Roster roster) {
+    static String history(String groupId, Roster roster, long origin) {
         String text = HexFormat.of().formatHex(roster.founding().toByteArray()) + "/" + roster.generation() + "/" + groupId;
         long hash = FNV_OFFSET;
         for (byte next : text.getBytes(StandardCharsets.UTF_8)) {
             hash = (hash ^ Byte.toUnsignedInt(next)) * FNV_PRIME;
         }
-        return HexFormat.of().toHexDigits(hash);
+        return HexFormat.of().toHexDigits((hash << ORIGIN_BITS) | (origin >>> (Long.SIZE - ORIGIN_BITS)));
     }
 }

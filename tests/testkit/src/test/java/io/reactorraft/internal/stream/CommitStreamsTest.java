@@ -12,6 +12,7 @@ import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
 import io.reactorraft.VirtualCluster.Journal;
 import io.reactorraft.VirtualCluster.Locks;
+import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
@@ -26,6 +27,7 @@ import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** A subscriber gets exactly the commands that took effect, or is told of a gap. */
 class CommitStreamsTest {
@@ -175,9 +177,17 @@ class CommitStreamsTest {
         cluster.pass(Duration.ofSeconds(20));
         ClusterSteps.skipWhereHalted(cluster, follower);
         cluster.pass(Duration.ofSeconds(5));
+        cluster.log(follower).rangeTime(Duration.ofMillis(20));
         cluster.network.heal();
-        cluster.pass(Duration.ofSeconds(10));
+        List<Follow> meanwhile = new ArrayList<>();
+        for (int step = 0; step < 5_000; step++) { // also while the member applies its log again
+            cluster.pass(Duration.ofMillis(1));
+            if (ofAbsent.error != null && meanwhile.size() < 300) {
+                meanwhile.add(cluster.node(follower).committed(begin).subscribeWith(new Follow(9)));
+            }
+        }
         write("b");
+        assertThat(meanwhile).flatMap(each -> each.seen).map(Committed::command).containsOnly("a", "b");
 
         assertThat(ofAbsent.gap()).isEqualTo(GapException.Kind.UNDONE);
         for (String id : ALL) {
@@ -202,7 +212,7 @@ class CommitStreamsTest {
     }
 
     @Test
-    void aLongReplayLetsOtherSignalsPassAndReadsALimitedRange() {
+    void longReplaysTakeTurnsAndShareTheirReads() {
         Told.of(cluster.node(leader).proposeAll(Flux.range(0, 3_000).map(String::valueOf)).then());
         cluster.pass(Duration.ofSeconds(5));
         cluster.log(leader).readsAtMost(Integer.MAX_VALUE);
@@ -215,7 +225,7 @@ class CommitStreamsTest {
         cluster.pass(SECOND);
 
         assertThat(order).hasSize(6_000);
-        assertThat(order.indexOf("second")).isEqualTo(Cursor.MAX_PER_TURN);
+        assertThat(order.indexOf("second")).isEqualTo(Turns.MAX_PER_TURN);
         assertThat(reads).hasValue(1 + 3_000 / Pieces.MAX_READ_ENTRIES);
     }
 
@@ -230,6 +240,30 @@ class CommitStreamsTest {
 
         assertThat(twice.value()).isEqualTo(10);
         assertThat(reads).hasValue(10);
+    }
+
+    @Test
+    void aCrowdOfStreamsLetsOtherSignalsPass() {
+        List<Runnable> tasks = new ArrayList<>();
+        SerialQueue signals = new SerialQueue(Schedulers.fromExecutor(tasks::add));
+        Turns turns = new Turns(signals);
+        List<String> order = new ArrayList<>();
+        IntStream.range(0, 100).forEach(each -> turns.add(() -> order.add("turn") ? Turns.MAX_PER_TURN / 2 : 0));
+        signals.post(() -> order.add("leadership"));
+        tasks.get(0).run();
+
+        assertThat(order).hasSize(101);
+        assertThat(order.indexOf("leadership")).isEqualTo(2);
+    }
+
+    @Test
+    void aMemberThatHaltsBeforeItIsReadyFailsItsStreams() {
+        write("a", "poison for " + follower);
+        ClusterSteps.stop(cluster, follower);
+        Follow early = cluster.start(follower).committed(begin).subscribeWith(new Follow(9));
+        cluster.pass(Duration.ofSeconds(5));
+
+        assertThat(early.error).isInstanceOf(RaftException.Stopped.class).hasMessageContaining("could not apply");
     }
 
     @Test

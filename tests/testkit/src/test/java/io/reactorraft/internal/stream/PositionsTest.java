@@ -15,6 +15,7 @@ import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -57,7 +58,7 @@ class PositionsTest {
         GroupState group = GroupState.newBuilder().addDataIds(ByteString.copyFromUtf8("disk")).setGeneration(2).build();
         Roster roster = Roster.of(ConfState.getDefaultInstance(), group);
 
-        assertThat(Positions.history("orders", roster)).isEqualTo("82dbcccd95e3d6bf");
+        assertThat(Positions.history("orders", roster, 0x123456789abcdef0L)).isEqualTo("cd95e3d6bf123456");
     }
 
     @Test
@@ -95,6 +96,32 @@ class PositionsTest {
         assertThat(List.of(stream.error(), read(cluster, "n1", before.at(1_000_000)).error()))
                 .allMatch(error -> error instanceof GapException gap && gap.kind() == GapException.Kind.OTHER_HISTORY);
         assertThat(read(cluster, "n1", written.value().position()).value().value()).containsExactly("a", "b");
+    }
+
+    @Test
+    void twoSurvivorsThatAreBothForcedHaveDifferentHistories() {
+        VirtualCluster cluster = new VirtualCluster(5, 3).started();
+        cluster.pass(Duration.ofSeconds(1));
+        ClusterSteps.stop(cluster, "n1", "n2", "n3");
+        List<Position> written = new ArrayList<>();
+        for (String id : List.of("n1", "n2")) {
+            cluster.nodes.values().forEach(node -> Told.of(node.stop()).after(cluster));
+            cluster.nodes.clear();
+            cluster.force(id, id, cluster.log(id).lastIndex());
+            Told<Positioned<Long>> write = Told.of(cluster.start(id).proposeAt("of " + id));
+            cluster.pass(Duration.ofSeconds(5));
+            written.add(write.value().position());
+        }
+        Told.of(cluster.node("n2").snapshot()).after(cluster).value();
+        ClusterSteps.stop(cluster, "n2");
+        cluster.start("n2");
+        cluster.pass(Duration.ofSeconds(5));
+
+        assertThat(read(cluster, "n2", written.get(0)).error()).isInstanceOf(GapException.class);
+        Position withoutOrigin = new Position(written.get(1).history().substring(0, 10) + "000000", 0);
+        for (Position own : List.of(written.get(1), withoutOrigin)) {
+            assertThat(read(cluster, "n2", own).value().value()).containsExactly("of n2");
+        }
     }
 
     private static Told<Positioned<List<String>>> read(VirtualCluster cluster, String id, Position atLeast) {

@@ -3,6 +3,7 @@ package io.reactorraft.wal.internal.snapshots;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
 
@@ -16,8 +17,12 @@ import reactor.core.publisher.MonoSink;
  * <p>Used on the store's thread alone.
  */
 public final class StreamPlaces {
+    /** Writes that have given their place up. Each keeps a file, a buffer, and perhaps a thread that its state machine blocks. */
+    static final int MAX_PARKED_WRITES = 64;
+
     private final int places;
     private final Set<Turn> line = new LinkedHashSet<>();
+    private final Set<Turn> parkedWrites = new LinkedHashSet<>();
     private int reads;
     private int writes;
 
@@ -59,7 +64,7 @@ public final class StreamPlaces {
 
     /** Gives the stream's place to others, until the stream waits for one again. */
     public void free(Turn turn) {
-        if (turn.hasPlace) {
+        if (turn.hasPlace && (turn.isRead || (parkedWrites.size() < MAX_PARKED_WRITES && parkedWrites.add(turn)))) {
             count(turn, false);
             serve();
         }
@@ -69,7 +74,11 @@ public final class StreamPlaces {
     public void end(Turn turn) {
         turn.isOver = true;
         line.remove(turn);
-        free(turn);
+        parkedWrites.remove(turn);
+        if (turn.hasPlace) {
+            count(turn, false);
+            serve();
+        }
     }
 
     /** Tells all that wait that they never get a place. */
@@ -86,6 +95,7 @@ public final class StreamPlaces {
     private void serve() {
         for (Turn next = next(); next != null; next = next()) {
             line.remove(next);
+            parkedWrites.remove(next);
             count(next, true);
             MonoSink<Void> waiter = next.waiter;
             next.waiter = null;
@@ -100,7 +110,8 @@ public final class StreamPlaces {
             return null;
         }
         int ofOneKind = places - places / 4;
-        return line.stream()
+        // A write that goes on comes first, because its sender may give up.
+        return Stream.concat(parkedWrites.stream().filter(line::contains), line.stream())
                 .filter(turn -> (turn.isRead ? reads : writes) < ofOneKind)
                 .findFirst()
                 .orElse(null);
