@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class EffectsTest {
         }
     }
 
-    private static void compare(Effects effects, String part, TreeMap<Long, Command> plain, long after, long first) {
+    private static void compare(Effects effects, String part, NavigableMap<Long, Command> plain, long after, long first) {
         Map.Entry<Long, Command> expected = plain.higherEntry(after);
         long next = effects.next(part, after);
         if (expected == null) {
