@@ -51,8 +51,7 @@ class DocumentedControllerTest {
     /** What the page about Spring Boot leaves to the reader. */
     private static final String ORDERS = """
             import io.reactorraft.*;
-            import io.reactorraft.RaftNode;
-import io.reactorraft.spring.JsonCodecs;
+            import io.reactorraft.spring.JsonCodecs;
             import java.nio.ByteBuffer;
             import org.springframework.http.ResponseEntity;
             import org.springframework.web.bind.annotation.*;
