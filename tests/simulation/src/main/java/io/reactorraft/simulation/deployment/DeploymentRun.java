@@ -4,7 +4,9 @@ import io.reactorraft.testkit.SimulatedWorld;
 import io.reactorraft.testkit.SimulationReport;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ public final class DeploymentRun {
     private final Recovery recovery;
     private final Faults faults;
     private final Obstacles obstacles;
+    private boolean isQuiet;
 
     /**
      * How a run went.
@@ -60,6 +63,8 @@ public final class DeploymentRun {
                 "setup",
                 () -> "settles for " + setup.settleMillis() + " ms, with " + setup.maxVoters() + " voters at most");
         int largest = seed % 200 == 199 ? 50 : seed % 50 == 49 ? 15 : world.percent(25) ? 7 : 4;
+        Subscribers subscribers = new Subscribers(stage, checks.writes());
+        subscribers.begin();
         sendRequests();
         if (Races.isIn(seed)) {
             new Races(stage, controller, list, faults).run(seed);
@@ -88,6 +93,34 @@ public final class DeploymentRun {
         if (lies && !world.hasEnded()) {
             new Lies(stage, controller, list, faults, recovery).splitAndMeet();
         }
+        if (seed % 5 == 3 && stage.running().size() >= 3 && !world.hasEnded()) {
+            subscribers.expectEverything();
+            isQuiet = world.percent(
+                    80); // a new member begins with a snapshot, so its stream goes on only if it has missed nothing
+            suffer(this::removeForAWhile);
+        }
+        if (!world.hasEnded()) {
+            subscribers.expectEverything();
+        }
+    }
+
+    /** A follower is cut off and missing from the others' lists until the group has removed it. So it has to join the same group anew. */
+    private void removeForAWhile() {
+        List<Instance> followers =
+                stage.running().stream().filter(each -> !each.leads()).toList();
+        Instance lost = world.oneOf(followers);
+        String id = lost.node().id();
+        faults.moveTo(lost, 1, false);
+        list.show((asker, whole) -> whole.stream()
+                .filter(address -> !address.equals(lost.address()) || address.equals(asker))
+                .collect(Collectors.toCollection(TreeSet::new)));
+        stage.await(
+                stage.setup().patienceMillis(),
+                () -> stage.running().stream()
+                        .filter(Instance::leads)
+                        .flatMap(leader -> leader.node().membership().members().stream())
+                        .noneMatch(member -> member.id().equals(id)));
+        list.mend();
     }
 
     private void anyList() {
@@ -136,7 +169,7 @@ public final class DeploymentRun {
     /** From now on a request comes every now and then, to any instance. */
     private void sendRequests() {
         world.after(Stage.nanos(world.between(0, LONGEST_REST_MILLIS)), this::sendRequests);
-        for (Instance instance : stage.some(stage.running(), 1)) {
+        for (Instance instance : stage.some(stage.running(), isQuiet ? 0 : 1)) {
             instance.process().after(0, instance.client()::sendAny);
         }
     }

@@ -206,6 +206,11 @@ final class Instance {
         return servedGroup;
     }
 
+    /** Where the log of its latest membership begins. */
+    long firstIndex() {
+        return log == null ? 0 : VirtualInstance.firstIndexOf(log);
+    }
+
     boolean hasState() {
         return status().phase() == DiscoveryStatus.Phase.MEMBER;
     }

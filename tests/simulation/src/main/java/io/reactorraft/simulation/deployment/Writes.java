@@ -28,7 +28,7 @@ final class Writes {
 
     private record Place(long term, long index) {}
 
-    private record Step(Line before, long command, Line after) {}
+    private record Step(Line before, Committed<Long> call, Line after) {}
 
     Writes(SimulatedWorld world) {
         this.world = world;
@@ -57,13 +57,30 @@ final class Writes {
                 world.violation(instance + " applies command " + command + " after " + refused.get(command));
             }
             lines.add(new Line(lines.size(), state, command, entry.term()));
-            return new Step(state, command, line(lines.size() - 1L));
+            return new Step(state, entry, line(lines.size() - 1L));
         });
-        if (!step.before.equals(state) || step.command != command) {
-            world.violation("replicas differ: " + instance + " applies command " + command + " to " + state
-                    + ", where another has applied command " + step.command + " to " + step.before);
+        if (!step.before.equals(state) || !step.call.equals(entry)) {
+            world.violation("replicas differ: " + instance + " applies " + entry + " to " + state
+                    + ", where another has applied " + step.call + " to " + step.before);
         }
         return step.after;
+    }
+
+    /** A stream emits this command to a subscriber that has this state. Answers the state after it. */
+    Line streamed(String instance, Line state, Committed<Long> command) {
+        Step step = steps.get(new Place(command.term(), command.index()));
+        if (step == null || !step.call.equals(command) || !step.before.equals(state)) {
+            world.violation(
+                    instance + " streams " + command + " after " + state + ", and the call of apply was " + step);
+            return state;
+        }
+        return step.after;
+    }
+
+    /** Whether a command was applied to this state between these two indices. */
+    boolean hasCommandBetween(Line state, long after, long before) {
+        return steps.values().stream()
+                .anyMatch(step -> step.before.equals(state) && step.call.index() > after && step.call.index() < before);
     }
 
     /** The client was told that the command is not applied, and never will be. */
@@ -78,7 +95,7 @@ final class Writes {
         Line state = line(result.result());
         world.tell(instance, () -> "acknowledges " + state);
         Step step = steps.get(new Place(result.term(), result.index()));
-        if (step == null || step.command != command || !step.after.equals(state)) {
+        if (step == null || step.call.command() != command || !step.after.equals(state)) {
             world.violation(instance + " acknowledges command " + command + " with the result of another: " + result);
         }
         if (command > lastCommands.getOrDefault(group, Long.MAX_VALUE)) {
