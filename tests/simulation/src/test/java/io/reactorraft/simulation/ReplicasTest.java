@@ -3,6 +3,7 @@ package io.reactorraft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,14 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replicas stay alike through commands that fail, {@code skip} and upgrades, and the simulation notices when they do not. */
+/** Replicas stay alike through commands that fail, {@code skip} and upgrades, and streams show what they applied. Faults of that are noticed. */
 @Tag("campaign")
 class ReplicasTest {
     private final StringWriter out = new StringWriter();
 
     @Test
     void nothingIsViolatedAndAllIsReached() {
-        int seeds = Campaigns.share(300, 30);
+        int seeds = Campaigns.areFull() ? 2_000 : Campaigns.share(300, 30);
 
         assertThat(run("replicas", "--seeds", "1.." + seeds)).as("%s", out).isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
@@ -50,6 +51,28 @@ class ReplicasTest {
     @ParameterizedTest
     @CsvSource({"A01, twice|half the effect", "A02, was not named", "A03, lost in silence"})
     void aSeededBugOfSkipIsNoticed(String bug, String violation) {
+        isNoticed(bug, violation);
+    }
+
+    /** Each bug has all classes loaded once more, so only the full campaign tries these. */
+    @FullCampaign
+    @ParameterizedTest
+    @CsvSource({
+        "F01, apply got",
+        "F02, no call of apply has returned|whose client was told",
+        "F03, has that command already",
+        "F04, another history|of history 0",
+        "F05, no command is gone",
+        "F06, which was skipped|which lacks|never gets everything",
+        "F07, stays open",
+        "F08, was to hold",
+        "F09, which is older"
+    })
+    void aSeededBugOfStreamsIsNoticed(String bug, String violation) {
+        isNoticed(bug, violation);
+    }
+
+    private void isNoticed(String bug, String violation) {
         int exitCode = run(
                 "bugs",
                 bug,

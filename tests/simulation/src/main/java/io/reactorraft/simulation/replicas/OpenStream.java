@@ -20,9 +20,12 @@ final class OpenStream extends BaseSubscriber<Committed<Long>> {
     private final StreamOracle oracle;
     private final Replica replica;
     private final Consumer<Bookmark> onBookmark;
+
+    /** A compaction up to the member's snapshot may be under way when the stream opens. */
+    private final long heldAfter;
+
     private Bookmark at;
     private long demand;
-    private long heldAfter = NOT_YET;
     private long haltedSinceNanos = NOT_YET;
     private boolean hasGap;
 
@@ -32,6 +35,7 @@ final class OpenStream extends BaseSubscriber<Committed<Long>> {
         this.oracle = oracle;
         this.replica = replica;
         this.at = from;
+        this.heldAfter = replica.host().snapshotIndex();
         this.onBookmark = onBookmark;
     }
 
@@ -43,12 +47,6 @@ final class OpenStream extends BaseSubscriber<Committed<Long>> {
                 .committed()
                 .apply(from.position())
                 .subscribe(this);
-        replica.node().ready().subscribe(nothing -> {}, endedBefore -> {}, this::memberIsReady);
-    }
-
-    /** The stream counts as open from now on. A compaction up to the present snapshot may be under way already. */
-    private void memberIsReady() {
-        heldAfter = replica.host().snapshotIndex();
         if (at.history() == replica.history()
                 && at.index() > replica.node().status().appliedIndex()) {
             group.count(Reached.STREAM_AHEAD_OF_ITS_MEMBER);
@@ -74,7 +72,7 @@ final class OpenStream extends BaseSubscriber<Committed<Long>> {
 
     /** Called every now and then. */
     void checkHalt() {
-        if (heldAfter == NOT_YET || !Operator.isHalted(replica)) {
+        if (!Operator.isHalted(replica)) {
             haltedSinceNanos = NOT_YET;
         } else if (haltedSinceNanos == NOT_YET) {
             haltedSinceNanos = world.now();
