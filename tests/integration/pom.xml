@@ -18,6 +18,7 @@
     <forkCount>3</forkCount>
     <main.class>io.reactorraft.torture.TortureMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
+    <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
   </properties>
 
   <dependencies>
@@ -56,6 +57,19 @@
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-test</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.reactivestreams</groupId>
+      <artifactId>reactive-streams-tck</artifactId>
+      <version>${reactive-streams-tck.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- With JUnit 4 on the class path, imports of its annotations would compile, and such tests would never run. -->
+        <exclusion>
+          <groupId>junit</groupId>
+          <artifactId>junit</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.projectreactor.tools</groupId>

@@ -4,19 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.Applied;
-import io.reactorraft.Codec;
-import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
-import io.reactorraft.StateMachine;
 import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.wal.LogBudget;
 import io.reactorraft.wal.WalConfig;
 import java.io.File;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,39 +149,5 @@ class SharedLogBoundsTest {
     private static long heapBytes() {
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-    }
-
-    private static final class Counter implements StateMachine<byte[], Long> {
-        private long count;
-
-        @Override
-        public Codec<byte[]> commandCodec() {
-            return Codec.bytes();
-        }
-
-        @Override
-        public Codec<Long> resultCodec() {
-            return Codec.int64();
-        }
-
-        @Override
-        public boolean needsOneThread() {
-            return false;
-        }
-
-        @Override
-        public Long apply(Committed<byte[]> entry) {
-            return ++count;
-        }
-
-        @Override
-        public Flux<ByteBuffer> snapshot() {
-            return Flux.just(Codec.int64().encode(count));
-        }
-
-        @Override
-        public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
-            return snapshot.doOnNext(buffer -> count = buffer.getLong()).then();
-        }
     }
 }
