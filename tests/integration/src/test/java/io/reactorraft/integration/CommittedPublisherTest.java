@@ -107,7 +107,7 @@ class CommittedPublisherTest {
                 rule.invoke(this);
             } catch (InvocationTargetException failed) {
                 // The TCK also skips an optional rule that is broken. That counts as a failure here.
-                Throwable why = failed.getCause();
+                Throwable why = requireNonNull(failed.getCause());
                 if (ends
                         || !(why instanceof SkipException)
                         || !String.valueOf(why.getMessage()).contains(NEEDS_AN_END)) {

@@ -111,9 +111,9 @@ final class Subscribers {
         private void failed(Throwable why) {
             Bookmark last = at;
             world.tell(instance.name(), () -> "ends its stream after " + last + " with " + why);
-            boolean isJustified = why instanceof GapException gap && last != null
+            boolean isJustified = (why instanceof GapException gap && last != null)
                     ? isJustified(gap, last)
-                    : why instanceof RaftException.Stopped && instance.isStopping();
+                    : (why instanceof RaftException.Stopped && instance.isStopping());
             if (!isJustified) {
                 world.violation("the stream of " + instance + " fails after " + last + " with " + why);
             }

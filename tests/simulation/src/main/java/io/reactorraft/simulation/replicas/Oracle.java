@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -92,7 +93,7 @@ final class Oracle {
     }
 
     /** The calls of {@code apply} that have returned on some member, by index. */
-    TreeMap<Long, Set<Committed<Long>>> calls(Machine machine) {
+    NavigableMap<Long, Set<Committed<Long>>> calls(Machine machine) {
         return calls.computeIfAbsent(machine, none -> new TreeMap<>());
     }
 

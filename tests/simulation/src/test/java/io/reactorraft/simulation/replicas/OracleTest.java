@@ -3,10 +3,12 @@ package io.reactorraft.simulation.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Applied;
+import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.testkit.SimulatedWorld;
+import java.time.Instant;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,9 +126,10 @@ class OracleTest {
 
     @Test
     void anAnswerComesFromTheMemberThatHasComputedIt() {
-        oracle.computed("n1", afterFirst);
+        Committed<Long> call = new Committed<>(1, 1, Instant.EPOCH, 1, first.id());
+        oracle.computed("n1", call, afterFirst);
         oracle.acknowledged("n2", first, new Applied<>(1, 1, afterFirst.hash()));
-        oracle.computed("n3", afterFirst);
+        oracle.computed("n3", call, afterFirst);
         oracle.acknowledged("n3", first, new Applied<>(1, 1, afterFirst.hash()));
 
         assertThat(oracle.revokedAnswers(MACHINE, withoutFirst))
