@@ -19,6 +19,7 @@
     <main.class>io.reactorraft.torture.TortureMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
+    <testng.version>7.3.0</testng.version>
   </properties>
 
   <dependencies>
@@ -63,11 +64,17 @@
       <artifactId>reactive-streams-tck</artifactId>
       <version>${reactive-streams-tck.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- The TCK needs only its assertions. What it brings along might clash with the server's libraries. -->
+      <groupId>org.testng</groupId>
+      <artifactId>testng</artifactId>
+      <version>${testng.version}</version>
+      <scope>test</scope>
       <exclusions>
-        <!-- With JUnit 4 on the class path, imports of its annotations would compile, and such tests would never run. -->
         <exclusion>
-          <groupId>junit</groupId>
-          <artifactId>junit</artifactId>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
