@@ -16,6 +16,8 @@ import io.reactorraft.RaftHostBuilder;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.stream.GapException;
+import io.reactorraft.stream.Position;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.wal.ChronicleLogStore;
 import java.nio.ByteBuffer;
@@ -212,6 +214,20 @@ class RaftHostTest {
         assertThat(write(started(third.group("tenant-7", new Gate(false)).build()))
                         .block(SOON))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aPositionIsOfOneGroupAlthoughOthersHaveItsDirectoryOrItsId() {
+        RaftHost host = keep(builder(1, 1));
+        RaftNode<byte[], Long> old = started(host.group("orders", new Gate(false)).build());
+        Position position = Objects.requireNonNull(write(old).then(old.readAt(() -> 0)).block(SOON)).position();
+        old.stop().then(host.delete("orders")).then(host.reuse("orders")).block(SOON);
+
+        for (String group : List.of("orders", "invoices")) {
+            StepVerifier.create(started(host.group(group, new Gate(false)).build()).committed(position))
+                    .expectErrorMatches(error -> error instanceof GapException gap && gap.kind() == GapException.Kind.OTHER_HISTORY)
+                    .verify(SOON);
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.google.protobuf.ByteString;
 import io.reactorraft.ClusterSteps;
 import io.reactorraft.RaftException;
+import io.reactorraft.RaftNode;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
 import io.reactorraft.proto.ConfState;
@@ -22,6 +23,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 /** The text of a position, and the reads and writes that have one. */
 class PositionsTest {
@@ -122,6 +125,16 @@ class PositionsTest {
         for (Position own : List.of(written.get(1), withoutOrigin)) {
             assertThat(read(cluster, "n2", own).value().value()).containsExactly("of n2");
         }
+    }
+
+    @Test
+    void eachStandaloneNodeHasAHistoryOfItsOwn() {
+        Mono<String> history = Mono.usingWhen(
+                Mono.fromSupplier(() -> RaftNode.standalone(new VirtualCluster.Journal("alone")).build()),
+                node -> node.start().then(node.ready()).then(node.proposeAt("a")).map(written -> written.position().history()),
+                RaftNode::stop);
+
+        StepVerifier.create(history.repeat(1).distinct()).expectNextCount(2).expectComplete().verify(Duration.ofMinutes(1));
     }
 
     private static Told<Positioned<List<String>>> read(VirtualCluster cluster, String id, Position atLeast) {
