@@ -37,8 +37,9 @@ public record Position(String history, long index) implements Serializable {
     public static Position parse(String text) {
         Matcher parts = TEXT.matcher(text.strip());
         if (!parts.matches()) {
-            throw new IllegalArgumentException("'" + shown(text) + "' is no position: a position is 16 hexadecimal digits in"
-                    + " lower case, a hyphen and an index, such as 9f3c2a1be07d4c55-1234");
+            throw new IllegalArgumentException(
+                    "'" + shown(text) + "' is no position: a position is 16 hexadecimal digits in"
+                            + " lower case, a hyphen and an index, such as 9f3c2a1be07d4c55-1234");
         }
         return new Position(parts.group(1), Long.parseLong(parts.group(2)));
     }

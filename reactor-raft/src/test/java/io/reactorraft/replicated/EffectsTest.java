@@ -25,7 +25,8 @@ class EffectsTest {
         for (long index = 1; index < 40_000; index++) {
             String part = random.nextInt(5_000) == 0 ? "quiet" : "";
             if (random.nextInt(4) > 0) {
-                Command command = new Command(index, index + (random.nextInt(500) == 0 ? 99 : 0), (int) (index / 9_000));
+                Command command =
+                        new Command(index, index + (random.nextInt(500) == 0 ? 99 : 0), (int) (index / 9_000));
                 plain.getOrDefault(part, new TreeMap<>()).put(index, command);
                 effects.applied(part, index, command.stamp, command.time, command.version);
             }
@@ -42,7 +43,8 @@ class EffectsTest {
         }
     }
 
-    private static void compare(Effects effects, String part, NavigableMap<Long, Command> plain, long after, long first) {
+    private static void compare(
+            Effects effects, String part, NavigableMap<Long, Command> plain, long after, long first) {
         Map.Entry<Long, Command> expected = plain.higherEntry(after);
         long next = effects.next(part, after);
         if (expected == null) {

@@ -85,7 +85,8 @@ final class RenewingPart<S extends StateMachine<C, R>, C, R> implements RaftPart
     }
 
     @Override
-    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Function<? super S, ? extends T> query) {
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(
+            Position atLeast, Function<? super S, ? extends T> query) {
         return requests.mono(member -> of(member).<T>readAt(atLeast, query));
     }
 

@@ -82,7 +82,10 @@ final class OwnAddress {
                     .addMembers(self.toBuilder().setLearner(known.getLearner()).setDataId(known.getDataId()))
                     .setLost(isLost)
                     .build();
-            question = pause(isLost ? askAnother(request).doOnError(refused -> refusalWhileLost = refused) : askLeader(request).doOnError(this::warn));
+            question = pause(
+                    isLost
+                            ? askAnother(request).doOnError(refused -> refusalWhileLost = refused)
+                            : askLeader(request).doOnError(this::warn));
         }
     }
 

@@ -58,7 +58,10 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
                 (Machine<C, R>) parts.applier().machines().partOf(type).machine();
         PendingProposals<R> proposals = (PendingProposals<R>) parts.proposals();
         return new LocalPart<>(
-                parts, machine, type.cast(machine.state()), new Proposer<>(parts.node(), machine, parts.applier(), proposals));
+                parts,
+                machine,
+                type.cast(machine.state()),
+                new Proposer<>(parts.node(), machine, parts.applier(), proposals));
     }
 
     @Override
@@ -97,7 +100,8 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     }
 
     @Override
-    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Function<? super S, ? extends T> query) {
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(
+            Position atLeast, Function<? super S, ? extends T> query) {
         return streams.positions().read(Objects.requireNonNull(atLeast), () -> query.apply(state));
     }
 

@@ -10,6 +10,7 @@ import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.read.PendingReads;
 import io.reactorraft.internal.snapshot.SnapshotTaker;
+import io.reactorraft.internal.stream.CommitStreams;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -39,6 +40,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final Applier<?, ?> applier;
     private final SnapshotTaker snapshots;
     private final PendingReads reads;
+    private final CommitStreams streams;
     private final NodeFitness health;
 
     ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log) {
@@ -46,6 +48,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         this.applier = parts.applier();
         this.snapshots = parts.snapshots();
         this.reads = parts.reads();
+        this.streams = parts.streams();
         this.health = parts.health();
         this.messages = messages;
         this.log = log;
@@ -69,6 +72,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         }
         ApplyBatch committed = ready.committed();
         if (committed != null) {
+            streams.offer(committed.entries());
             applier.apply(committed);
         }
         ready.logReads().forEach(this::readLog);

@@ -36,6 +36,8 @@ final class LogHolds {
         long forStreams = streams.oldestNeeded(tail.cut(logBytes, most)) - 1;
         SnapshotTransfers.Outgoing oldest = transfers.oldestOutgoing();
         // A follower needs the log after the snapshot that it gets, or it would need another snapshot at once.
-        return oldest != null && logBytes - oldest.logBytes() <= most ? Math.min(forStreams, oldest.index()) : forStreams;
+        return oldest != null && logBytes - oldest.logBytes() <= most
+                ? Math.min(forStreams, oldest.index())
+                : forStreams;
     }
 }

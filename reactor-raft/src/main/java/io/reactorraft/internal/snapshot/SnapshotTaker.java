@@ -395,7 +395,8 @@ public final class SnapshotTaker {
 
     private Mono<Void> compact(long older, Last newest) {
         long keep = newest.snapshot.getIndex() - settings.config().keepEntries();
-        // No start ever falls back on the older snapshot of a temporary log. Beyond its own size, a snapshot is cheaper to send.
+        // No start ever falls back on the older snapshot of a temporary log. Beyond its own size, a snapshot is cheaper
+        // to send.
         long unneeded = isTemporary ? tail.cut(newest.logBytes, newest.snapshot.getSizeBytes()) : older;
         long needed = keepsOthersFiles() ? newest.snapshot.getIndex() : Math.min(unneeded, keep);
         long held = holds.compactTo(newest.logBytes);

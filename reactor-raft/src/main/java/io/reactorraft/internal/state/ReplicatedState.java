@@ -331,6 +331,8 @@ public final class ReplicatedState {
 
     /** A group may begin with a snapshot. Any other snapshot without effects is of an earlier release. */
     private static Effects withoutEffects(SnapshotMetadata snapshot) {
-        return snapshot.getTerm() == Genesis.TERM ? Effects.atTheBeginning(snapshot.getIndex()) : new Effects(snapshot.getIndex());
+        return snapshot.getTerm() == Genesis.TERM
+                ? Effects.atTheBeginning(snapshot.getIndex())
+                : new Effects(snapshot.getIndex());
     }
 }

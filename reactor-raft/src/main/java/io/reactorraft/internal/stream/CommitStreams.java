@@ -9,6 +9,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machine;
+import io.reactorraft.proto.Entry;
 import io.reactorraft.replicated.Effects;
 import io.reactorraft.replicated.OtherStateException;
 import io.reactorraft.spi.Metric;
@@ -94,6 +95,13 @@ public final class CommitStreams {
     private List<Cursor<?>> cursors() {
         synchronized (open) {
             return new ArrayList<>(open);
+        }
+    }
+
+    /** These entries are about to be applied. Loop only. */
+    public void offer(List<Entry> committed) {
+        if (count > 0) {
+            pieces.offer(committed);
         }
     }
 
@@ -190,7 +198,10 @@ public final class CommitStreams {
         @Override
         public @Nullable Throwable refusal(long index) {
             ApplierHalt halt = applier.halt();
-            if (halt != null && halt.cause() instanceof OtherStateException other && other.passedOver() <= index && index < halt.index()) {
+            if (halt != null
+                    && halt.cause() instanceof OtherStateException other
+                    && other.passedOver() <= index
+                    && index < halt.index()) {
                 return Positions.undone(other.passedOver(), index);
             }
             return CommitStreams.this.refusal();

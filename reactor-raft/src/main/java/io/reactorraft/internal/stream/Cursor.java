@@ -141,7 +141,7 @@ final class Cursor<C> implements Subscription {
         if (next > view.index()) {
             return 0;
         }
-        Piece<C> piece = source.pieces().find(machine, view.effects(), next);
+        Piece<C> piece = source.pieces().find(machine, view, next);
         if (piece == null) {
             source.pieces().await(this);
             return 0;

@@ -17,8 +17,9 @@ import java.util.List;
  * @param commands at least one, from the index {@code first} to the index {@code last}
  * @param bytes about what the commands take in the heap
  */
-record Piece<C>(Machine<C, ?> machine, Effects effects, List<Committed<C>> commands, long first, long last, long bytes) {
-    private static final int COMMAND_OVERHEAD_BYTES = 128;
+record Piece<C>(
+        Machine<C, ?> machine, Effects effects, List<Committed<C>> commands, long first, long last, long bytes) {
+    static final int COMMAND_OVERHEAD_BYTES = 128;
 
     /** Decodes those of the wanted commands that are among the entries. Both lists begin at the same index. */
     static <C> Piece<C> of(Machine<C, ?> machine, Effects effects, List<Effects.Effect> wanted, List<Entry> entries) {
@@ -47,7 +48,13 @@ record Piece<C>(Machine<C, ?> machine, Effects effects, List<Committed<C>> comma
             commands.add(new Committed<>(entry.getTerm(), entry.getIndex(), time, effect.version(), command));
             bytes += entry.getData().size() + COMMAND_OVERHEAD_BYTES;
         }
-        return new Piece<>(machine, effects, commands, first, commands.get(commands.size() - 1).index(), bytes);
+        return new Piece<>(
+                machine,
+                effects,
+                commands,
+                first,
+                commands.get(commands.size() - 1).index(),
+                bytes);
     }
 
     /** Whether the command of this state machine at this index is here. */

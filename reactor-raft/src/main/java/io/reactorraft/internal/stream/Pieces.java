@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Reads the log for all cursors of a node, and keeps the latest pieces. A cursor keeps none, so the heap does not grow with the number of
  * slow subscribers. Only one read is under way at a time, because followers need the log's bounded queue of reads too.
  *
- * <p><b>Threads.</b> Signal thread.
+ * <p><b>Threads.</b> Signal thread, but for {@link #offer}.
  */
 final class Pieces {
-    /** Bytes of all pieces that a node keeps. One read takes a quarter of it, or one entry if that is larger. */
+    /** Bytes of all pieces that a node keeps, and likewise of its recent entries. One read takes a quarter of it, or one entry if that is larger. */
     static final long MAX_KEPT_BYTES = 4L << 20;
 
     /** A read covers the cursor's demand within these numbers of entries. The least spares a subscriber that asks one by one most reads. */
@@ -37,6 +37,7 @@ final class Pieces {
     private final Turns turns;
     private final Supplier<AppliedView> applied;
     private final ArrayDeque<Piece<?>> kept = new ArrayDeque<>(); // the newest first
+    private final RecentEntries recent = new RecentEntries();
     private final Set<Cursor<?>> waiting = new LinkedHashSet<>();
     private long keptBytes;
     private long highestIndex; // of all pieces so far: a cursor that has caught up need not search them
@@ -49,9 +50,47 @@ final class Pieces {
         this.applied = applied;
     }
 
-    @SuppressWarnings("unchecked") // the piece is of this state machine
-    <C> @Nullable Piece<C> find(Machine<C, ?> machine, Effects effects, long index) {
+    /** These entries are about to be applied. Loop only. */
+    void offer(List<Entry> committed) {
+        recent.add(committed, budget() / RecentEntries.BATCHES);
+    }
+
+    /** The piece with the command at this index, which is applied; null if the log must be read for it. */
+    <C> @Nullable Piece<C> find(Machine<C, ?> machine, AppliedView view, long index) {
         wasUsed = true;
+        Piece<C> piece = findKept(machine, view.effects(), index);
+        return piece == null ? decodeRecent(machine, view, index) : piece;
+    }
+
+    private <C> @Nullable Piece<C> decodeRecent(Machine<C, ?> machine, AppliedView view, long index) {
+        List<Entry> entries = recent.from(index);
+        List<Effects.Effect> wanted = entries.isEmpty()
+                ? List.of()
+                : view.effects().from(machine.part(), index, Math.min(view.index(), index + entries.size() - 1));
+        if (wanted.isEmpty()) {
+            return null;
+        }
+        try {
+            Piece<C> piece = Piece.of(machine, view.effects(), wanted, entries);
+            add(piece);
+            return piece;
+        } catch (RuntimeException unreadable) { // the read of the log meets it again, and tells the cursor
+            return null;
+        }
+    }
+
+    private void add(Piece<?> piece) {
+        kept.addFirst(piece);
+        keptBytes += piece.bytes();
+        highestIndex = Math.max(highestIndex, piece.last());
+        wasUsed = true;
+        while (kept.size() > MAX_KEPT || (kept.size() > 1 && keptBytes > budget())) {
+            keptBytes -= kept.removeLast().bytes();
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the piece is of this state machine
+    private <C> @Nullable Piece<C> findKept(Machine<C, ?> machine, Effects effects, long index) {
         if (index > highestIndex) {
             return null;
         }
@@ -129,13 +168,7 @@ final class Pieces {
         } catch (RuntimeException unreadable) {
             return failRead(cursor, wanted.get(0).index(), unreadable);
         }
-        kept.addFirst(piece);
-        keptBytes += piece.bytes();
-        highestIndex = Math.max(highestIndex, piece.last());
-        wasUsed = true;
-        while (kept.size() > MAX_KEPT || (kept.size() > 1 && keptBytes > budget())) {
-            keptBytes -= kept.removeLast().bytes();
-        }
+        add(piece);
         AppliedView view = applied.get();
         waiting.removeIf(each -> {
             boolean isServed = piece.has(each.machine(), view.effects(), each.next(view));
@@ -152,7 +185,8 @@ final class Pieces {
         if (ended != null) {
             return fail(cursor, ended);
         }
-        return fail(cursor, index < node.services().log().view(node.groupId()).firstIndex() ? compacted(cursor) : error);
+        return fail(
+                cursor, index < node.services().log().view(node.groupId()).firstIndex() ? compacted(cursor) : error);
     }
 
     private static int fail(Cursor<?> cursor, Throwable why) {
@@ -175,13 +209,15 @@ final class Pieces {
                 : Math.min(MAX_KEPT_BYTES, share.applyingBytes().getAsLong());
     }
 
-    /** Lets go of all pieces, unless a cursor has asked since the last call. Answers whether some are left. */
+    /** Lets go of all pieces, unless a cursor has asked since the last call. Answers whether something may be left. */
     boolean dropUnused() {
-        if (!wasUsed) {
+        boolean isUsed = wasUsed;
+        if (!isUsed) {
+            recent.clear();
             kept.clear();
             keptBytes = 0;
         }
         wasUsed = false;
-        return !kept.isEmpty() || isReading;
+        return isUsed || isReading;
     }
 }

@@ -48,13 +48,14 @@ public final class Positions {
 
     /** A read of this node's state. Only a position of an unknown history needs the leader, and only until this node is ready. */
     public <T extends @Nullable Object> Mono<Positioned<T>> read(Position atLeast, Supplier<? extends T> query) {
-        Mono<Positioned<T>> read = Mono.defer(() -> reader.readFrom(isOfLog(atLeast.history(), applier.view()) ? atLeast.index() : 0, index -> {
-            GapException gap = gapAt(atLeast.history(), atLeast.index(), applier.view());
-            if (gap != null) {
-                throw gap;
-            }
-            return new Positioned<T>(query.get(), at(index));
-        }));
+        Mono<Positioned<T>> read = Mono.defer(() ->
+                reader.readFrom(isOfLog(atLeast.history(), applier.view()) ? atLeast.index() : 0, index -> {
+                    GapException gap = gapAt(atLeast.history(), atLeast.index(), applier.view());
+                    if (gap != null) {
+                        throw gap;
+                    }
+                    return new Positioned<T>(query.get(), at(index));
+                }));
         return Mono.defer(() -> atLeast.history().equals(history(applier.view())) ? read : afterCatchingUp(read));
     }
 
@@ -88,8 +89,9 @@ public final class Positions {
         if (!isOfLog(history, view)) {
             return new GapException(
                     GapException.Kind.OTHER_HISTORY,
-                    "the position " + history + "-" + index + " is not of the log of the group '" + groupId + "', whose positions"
-                            + " begin with " + history(view) + ": it is of another group, or this group has begun anew since");
+                    "the position " + history + "-" + index + " is not of the log of the group '" + groupId
+                            + "', whose positions" + " begin with " + history(view)
+                            + ": it is of another group, or this group has begun anew since");
         }
         long undone = view.effects().undoneAt(index);
         return undone == 0 ? null : undone(undone, index);
@@ -102,7 +104,8 @@ public final class Positions {
                         + " may have its effect");
     }
 
-    @SuppressWarnings("ReferenceEquality") // a roster never changes, and comparing its members would cost more than the hash
+    @SuppressWarnings(
+            "ReferenceEquality") // a roster never changes, and comparing its members would cost more than the hash
     private String history(AppliedView view) {
         Known latest = known;
         long origin = view.effects().origin();
@@ -118,7 +121,8 @@ public final class Positions {
      * store positions: never change this.
      */
     static String history(String groupId, Roster roster, long origin) {
-        String text = HexFormat.of().formatHex(roster.founding().toByteArray()) + "/" + roster.generation() + "/" + groupId;
+        String text =
+                HexFormat.of().formatHex(roster.founding().toByteArray()) + "/" + roster.generation() + "/" + groupId;
         long hash = FNV_OFFSET;
         for (byte next : text.getBytes(StandardCharsets.UTF_8)) {
             hash = (hash ^ Byte.toUnsignedInt(next)) * FNV_PRIME;

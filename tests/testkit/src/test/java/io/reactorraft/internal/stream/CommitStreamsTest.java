@@ -41,7 +41,8 @@ class CommitStreamsTest {
             Told.of(cluster.node(leader).readAt(() -> 0)).after(cluster).value().position();
 
     private static VirtualCluster withPart() {
-        VirtualCluster cluster = new VirtualCluster(7, 3).config(RaftConfig.defaults().withKeepEntries(1));
+        VirtualCluster cluster =
+                new VirtualCluster(7, 3).config(RaftConfig.defaults().withKeepEntries(1));
         cluster.network.askPeers();
         ALL.forEach(id -> cluster.part(id, "locks", 1));
         cluster.started().pass(Duration.ofSeconds(5));
@@ -52,9 +53,11 @@ class CommitStreamsTest {
     void rejectionsRetriesAndCommandsOfPartsAreLeftOut() {
         Follow live = follow(follower, begin, Long.MAX_VALUE);
         write("a", "no");
-        Told.of(cluster.node(leader).proposeAll(Flux.just("b", "no", "lost")).then()).after(cluster);
+        Told.of(cluster.node(leader).proposeAll(Flux.just("b", "no", "lost")).then())
+                .after(cluster);
         Told.of(locks(leader).propose("lock")).after(cluster).value();
-        Session<String, Long> session = Told.of(cluster.node(follower).session()).after(cluster).value();
+        Session<String, Long> session =
+                Told.of(cluster.node(follower).session()).after(cluster).value();
         cluster.network.loseAnswers(follower, answer -> cluster.network.answerAgain());
         Told<?> once = Told.of(session.propose("once").retry(3));
         cluster.pass(Duration.ofSeconds(15));
@@ -75,7 +78,10 @@ class CommitStreamsTest {
         snapshot(follower, 1);
         restart(follower);
 
-        assertThat(follow(follower, begin, 9).seen).extracting(Committed::time).isEqualTo(journal.times).hasSize(2);
+        assertThat(follow(follower, begin, 9).seen)
+                .extracting(Committed::time)
+                .isEqualTo(journal.times)
+                .hasSize(2);
     }
 
     @Test
@@ -83,7 +89,9 @@ class CommitStreamsTest {
         write("a", "b", "c");
         AtomicInteger reads = new AtomicInteger();
         cluster.log(follower).readsAfter(Mono.fromRunnable(reads::incrementAndGet));
-        List<Follow> all = IntStream.range(0, 20).mapToObj(each -> follow(follower, begin, 0)).toList();
+        List<Follow> all = IntStream.range(0, 20)
+                .mapToObj(each -> follow(follower, begin, 0))
+                .toList();
         assertThat(reads).hasValue(0);
 
         all.forEach(each -> each.request(2));
@@ -97,9 +105,23 @@ class CommitStreamsTest {
     }
 
     @Test
+    void aSubscriberThatKeepsUpReadsTheLogOnlyForALargeBatch() {
+        Follow live = follow(leader, begin, Long.MAX_VALUE);
+        AtomicInteger reads = new AtomicInteger();
+        cluster.log(leader).readsAfter(Mono.fromRunnable(reads::incrementAndGet));
+        write("a", "b", "x".repeat((int) Pieces.MAX_KEPT_BYTES / RecentEntries.BATCHES), "c");
+
+        assertThat(live.seen).hasSize(4);
+        assertThat(reads).hasValue(1);
+    }
+
+    @Test
     void aPositionAheadOfTheMemberWaits() {
         cluster.network.isolate(follower);
-        Position written = Told.of(cluster.node(leader).proposeAt("a")).after(cluster).value().position();
+        Position written = Told.of(cluster.node(leader).proposeAt("a"))
+                .after(cluster)
+                .value()
+                .position();
         write("b");
         Follow ahead = follow(follower, written, 9);
         assertThat(ahead.seen).isEmpty();
@@ -199,11 +221,13 @@ class CommitStreamsTest {
     @Test
     void aSubscriberThatThrowsHarmsNoOther() {
         Follow sound = follow(follower, begin, Long.MAX_VALUE);
-        cluster.node(follower).committed(begin).subscribe(
-                command -> {
-                    throw new IllegalStateException("of the subscriber");
-                },
-                error -> {});
+        cluster.node(follower)
+                .committed(begin)
+                .subscribe(
+                        command -> {
+                            throw new IllegalStateException("of the subscriber");
+                        },
+                        error -> {});
         write("a", "b");
 
         assertThat(sound.commands()).containsExactly("a", "b");
@@ -213,7 +237,9 @@ class CommitStreamsTest {
 
     @Test
     void longReplaysTakeTurnsAndShareTheirReads() {
-        Told.of(cluster.node(leader).proposeAll(Flux.range(0, 3_000).map(String::valueOf)).then());
+        Told.of(cluster.node(leader)
+                .proposeAll(Flux.range(0, 3_000).map(String::valueOf))
+                .then());
         cluster.pass(Duration.ofSeconds(5));
         cluster.log(leader).readsAtMost(Integer.MAX_VALUE);
         AtomicInteger reads = new AtomicInteger();
@@ -292,7 +318,8 @@ class CommitStreamsTest {
 
     private List<Long> meters() {
         return List.of(
-                cluster.measured(follower, Metric.STREAMS_OPEN, null), cluster.measured(follower, Metric.STREAMS_LAG, null));
+                cluster.measured(follower, Metric.STREAMS_OPEN, null),
+                cluster.measured(follower, Metric.STREAMS_LAG, null));
     }
 
     private RaftPart<Locks, String, Long> locks(String id) {

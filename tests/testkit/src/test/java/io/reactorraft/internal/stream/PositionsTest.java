@@ -37,7 +37,15 @@ class PositionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "1234", "null", "9f3c2a1be07d4c55", "9f3c2a1be07d4c55--1", "9f3c2a1be07d4c55-9223372036854775808"})
+    @ValueSource(
+            strings = {
+                "",
+                "1234",
+                "null",
+                "9f3c2a1be07d4c55",
+                "9f3c2a1be07d4c55--1",
+                "9f3c2a1be07d4c55-9223372036854775808"
+            })
     void otherTextIsRefusedAndShown(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Position.parse(text))
@@ -48,7 +56,9 @@ class PositionsTest {
     void aStrangersTextCannotForgeALineOrMarkup() {
         Random random = new Random(1);
         for (int round = 0; round < 500; round++) {
-            String text = random.ints(random.nextInt(200), 0, 300).mapToObj(Character::toString).collect(Collectors.joining());
+            String text = random.ints(random.nextInt(200), 0, 300)
+                    .mapToObj(Character::toString)
+                    .collect(Collectors.joining());
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Position.parse(text))
                     .withMessageMatching("[ -~&&[^<>&]]{1,220}");
@@ -58,7 +68,10 @@ class PositionsTest {
     /** Users store positions, so every release must give the same log the same history. */
     @Test
     void theHistoryOfALogNeverChanges() {
-        GroupState group = GroupState.newBuilder().addDataIds(ByteString.copyFromUtf8("disk")).setGeneration(2).build();
+        GroupState group = GroupState.newBuilder()
+                .addDataIds(ByteString.copyFromUtf8("disk"))
+                .setGeneration(2)
+                .build();
         Roster roster = Roster.of(ConfState.getDefaultInstance(), group);
 
         assertThat(Positions.history("orders", roster, 0x123456789abcdef0L)).isEqualTo("cd95e3d6bf123456");
@@ -68,11 +81,17 @@ class PositionsTest {
     void aFollowerServesAClientItsOwnWriteWithoutTheLeader() {
         VirtualCluster cluster = new VirtualCluster(3, 3).started();
         String follower = cluster.follower();
-        Positioned<Long> written = Told.of(cluster.node(cluster.leader()).proposeAt("a")).after(cluster).value();
+        Positioned<Long> written = Told.of(cluster.node(cluster.leader()).proposeAt("a"))
+                .after(cluster)
+                .value();
         cluster.network.isolate(follower);
-        Position later = Told.of(cluster.node(cluster.leader()).proposeAt("b")).after(cluster).value().position();
+        Position later = Told.of(cluster.node(cluster.leader()).proposeAt("b"))
+                .after(cluster)
+                .value()
+                .position();
 
-        assertThat(read(cluster, follower, written.position()).value()).isEqualTo(new Positioned<>(List.of("a"), written.position()));
+        assertThat(read(cluster, follower, written.position()).value())
+                .isEqualTo(new Positioned<>(List.of("a"), written.position()));
         Told<Positioned<List<String>>> waits = read(cluster, follower, later);
         assertThat(waits.done()).isFalse();
 
@@ -88,7 +107,10 @@ class PositionsTest {
     @Test
     void aForcedClusterIsAnotherHistoryAlsoWhileItAppliesItsOldLog() {
         VirtualCluster cluster = new VirtualCluster(4, 3).started();
-        Position before = Told.of(cluster.node("n1").proposeAt("a")).after(cluster).value().position();
+        Position before = Told.of(cluster.node("n1").proposeAt("a"))
+                .after(cluster)
+                .value()
+                .position();
         ClusterSteps.stop(cluster, "n1", "n2", "n3");
         cluster.force("n1", "n1", cluster.log("n1").lastIndex());
         cluster.nodes.clear();
@@ -96,9 +118,12 @@ class PositionsTest {
         Told<Positioned<Long>> written = Told.of(cluster.node("n1").proposeAt("b"));
         cluster.pass(Duration.ofSeconds(5));
 
-        assertThat(List.of(stream.error(), read(cluster, "n1", before.at(1_000_000)).error()))
+        assertThat(List.of(
+                        stream.error(),
+                        read(cluster, "n1", before.at(1_000_000)).error()))
                 .allMatch(error -> error instanceof GapException gap && gap.kind() == GapException.Kind.OTHER_HISTORY);
-        assertThat(read(cluster, "n1", written.value().position()).value().value()).containsExactly("a", "b");
+        assertThat(read(cluster, "n1", written.value().position()).value().value())
+                .containsExactly("a", "b");
     }
 
     @Test
@@ -130,14 +155,22 @@ class PositionsTest {
     @Test
     void eachStandaloneNodeHasAHistoryOfItsOwn() {
         Mono<String> history = Mono.usingWhen(
-                Mono.fromSupplier(() -> RaftNode.standalone(new VirtualCluster.Journal("alone")).build()),
-                node -> node.start().then(node.ready()).then(node.proposeAt("a")).map(written -> written.position().history()),
+                Mono.fromSupplier(() ->
+                        RaftNode.standalone(new VirtualCluster.Journal("alone")).build()),
+                node -> node.start()
+                        .then(node.ready())
+                        .then(node.proposeAt("a"))
+                        .map(written -> written.position().history()),
                 RaftNode::stop);
 
-        StepVerifier.create(history.repeat(1).distinct()).expectNextCount(2).expectComplete().verify(Duration.ofMinutes(1));
+        StepVerifier.create(history.repeat(1).distinct())
+                .expectNextCount(2)
+                .expectComplete()
+                .verify(Duration.ofMinutes(1));
     }
 
     private static Told<Positioned<List<String>>> read(VirtualCluster cluster, String id, Position atLeast) {
-        return Told.of(cluster.node(id).readAt(atLeast, () -> List.copyOf(cluster.applied(id)))).after(cluster);
+        return Told.of(cluster.node(id).readAt(atLeast, () -> List.copyOf(cluster.applied(id))))
+                .after(cluster);
     }
 }
