@@ -256,7 +256,8 @@ public final class FileSnapshotStore implements SnapshotStore {
                 .concatMap(buffer -> {
                     patience.update(Disposables.disposed());
                     Mono<Void> placed = turn.hasPlace() ? Mono.empty() : place(store, turn);
-                    return placed.then(Mono.defer(() -> append(store, writer, buffer))).doOnSuccess(done -> awaitContent.run());
+                    return placed.then(Mono.defer(() -> append(store, writer, buffer)))
+                            .doOnSuccess(done -> awaitContent.run());
                 })
                 .takeUntilOther(stoodStill.asMono())
                 .doOnTerminate(patience::dispose)
@@ -280,7 +281,9 @@ public final class FileSnapshotStore implements SnapshotStore {
             return Mono.error(failed);
         }
         Duration rest = writer.rest();
-        return rest.isZero() ? Mono.empty() : Mono.delay(rest, RaftSchedulers.timers()).publishOn(store.thread);
+        return rest.isZero()
+                ? Mono.empty()
+                : Mono.delay(rest, RaftSchedulers.timers()).publishOn(store.thread);
     }
 
     private Flux<ByteBuffer> read(Opened store, Callable<SnapshotReader> open) {

@@ -84,7 +84,9 @@ class SharedSnapshotStoreTest {
         Mono<SnapshotMetadata> slow = start(store.save(Logs.snapshot("slow", 1), blocking));
         blocks.asMono().block(Logs.SOON);
 
-        StepVerifier.create(store.saveFirstState("other", "", content(3))).expectComplete().verify(Logs.SOON);
+        StepVerifier.create(store.saveFirstState("other", "", content(3)))
+                .expectComplete()
+                .verify(Logs.SOON);
 
         unblocked.complete(ByteBuffer.allocate(1));
         assertThat(slow.flatMapMany(store::load).count().block(Logs.SOON)).isEqualTo(10);

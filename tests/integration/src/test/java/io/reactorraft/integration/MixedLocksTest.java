@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A cluster of a release with locks is upgraded member by member, and one member goes back meanwhile. Locks and waiters stay. The release's
  * version of the coordination's rules holds until the last member is upgraded, and the states of the members never differ.
  */
-@Tag("campaign")
+@FullCampaign
 class MixedLocksTest {
     private static final String TOKEN = "a-token-that-may-do-everything";
     private static final String KEPT = "kept";
@@ -92,9 +91,8 @@ class MixedLocksTest {
         sameState();
     }
 
-    /** Only 0.3 knows version 1 alone. In a sample, {@link ReleasedRulesTest} has the change of the rules. */
+    /** Only 0.3 knows version 1 alone. In the sample, {@link ReleasedRulesTest} has the change of the rules. */
     @Test
-    @FullCampaign
     void locksStayAndTheRulesChangeWithTheLastMember() {
         List<String> released = Released.named("0.3").server();
         members.ids().forEach(id -> start(id, released));

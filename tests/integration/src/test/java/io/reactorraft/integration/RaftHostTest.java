@@ -219,13 +219,18 @@ class RaftHostTest {
     @Test
     void aPositionIsOfOneGroupAlthoughOthersHaveItsDirectoryOrItsId() {
         RaftHost host = keep(builder(1, 1));
-        RaftNode<byte[], Long> old = started(host.group("orders", new Gate(false)).build());
-        Position position = Objects.requireNonNull(write(old).then(old.readAt(() -> 0)).block(SOON)).position();
+        RaftNode<byte[], Long> old =
+                started(host.group("orders", new Gate(false)).build());
+        Position position = Objects.requireNonNull(
+                        write(old).then(old.readAt(() -> 0)).block(SOON))
+                .position();
         old.stop().then(host.delete("orders")).then(host.reuse("orders")).block(SOON);
 
         for (String group : List.of("orders", "invoices")) {
-            StepVerifier.create(started(host.group(group, new Gate(false)).build()).committed(position))
-                    .expectErrorMatches(error -> error instanceof GapException gap && gap.kind() == GapException.Kind.OTHER_HISTORY)
+            StepVerifier.create(
+                            started(host.group(group, new Gate(false)).build()).committed(position))
+                    .expectErrorMatches(
+                            error -> error instanceof GapException gap && gap.kind() == GapException.Kind.OTHER_HISTORY)
                     .verify(SOON);
         }
     }

@@ -2,6 +2,7 @@ package io.reactorraft.integration;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster of the first released commit, which knows no TLS, changes to TLS and tokens by the steps of the docs, under load. Each member is
  * upgraded in the restart that gives it its certificate, so members with and without TLS talk to each other.
  */
-@Tag("campaign")
+@FullCampaign
 class TlsTransitionTest {
 
     private static final int SOME = 30;

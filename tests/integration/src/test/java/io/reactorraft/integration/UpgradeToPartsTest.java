@@ -12,6 +12,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.store.KeyValueStore;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.testkit.FreePorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,7 +30,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A cluster of a released commit gets a part, with nothing but the restarts of its upgrade. */
-@Tag("campaign")
+@FullCampaign
 class UpgradeToPartsTest {
     private static final int WRITES = 20;
 

@@ -3,15 +3,15 @@ package io.reactorraft.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.reactorraft.harness.FullCampaign;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of the campaign in which members come and go, too. */
-@Tag("campaign")
+@FullCampaign
 class TortureOfMembersTest {
 
     @TempDir

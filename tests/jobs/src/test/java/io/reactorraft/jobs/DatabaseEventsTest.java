@@ -9,14 +9,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A group in a real database goes through each {@link Event} without an operator. {@link EventsBenchmark} measures the pauses. */
-@Tag("campaign")
+@FullCampaign
 class DatabaseEventsTest {
     private static final Set<Event> OWNER_LIVES =
             Set.of(Event.FOLLOWER_STUCK, Event.POOLS_EXHAUSTED, Event.ALL_STOPPED, Event.DATABASE_AWAY);
@@ -31,7 +30,6 @@ class DatabaseEventsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"POSTGRES_JDBC", "MARIADB_R2DBC"})
-    @FullCampaign
     void jobsOutlastEachEvent(Setup setup) {
         goThrough(
                 setup,

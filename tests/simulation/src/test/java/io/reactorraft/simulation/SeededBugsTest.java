@@ -2,6 +2,7 @@ package io.reactorraft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.harness.FullCampaign;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,6 +22,7 @@ class SeededBugsTest {
     private static final Path SOURCES = Path.of("../../reactor-raft/src/main/java");
 
     @Test
+    @FullCampaign
     void everyBrokenCoreCompiles() throws Exception {
         CoreSources sources = CoreSources.read(SOURCES);
         assertThat(SeededBug.readAll(PATCHES).parallelStream()

@@ -71,7 +71,10 @@ public final class RaftCommits implements Contender.Writes, Contender.Replays, C
         return new Subscribers() {
             @Override
             public long behind() {
-                long slowest = IntStream.range(0, subscribers).mapToLong(reached::get).min().orElseThrow();
+                long slowest = IntStream.range(0, subscribers)
+                        .mapToLong(reached::get)
+                        .min()
+                        .orElseThrow();
                 if (failure.get() != null) {
                     throw new BenchmarkException("a subscriber has failed: " + failure.get());
                 }

@@ -56,7 +56,8 @@ final class Report {
 
     /** Compares the turns with subscribers with the same cluster's turns without them. */
     private static void costOfStreams(List<ResultLine> turns, String name, PrintStream out) {
-        List<ResultLine> own = turns.stream().filter(line -> line.text("peer").equals(name)).toList();
+        List<ResultLine> own =
+                turns.stream().filter(line -> line.text("peer").equals(name)).toList();
         Map<String, List<ResultLine>> loads = by(own, line -> line.text("op") + "-" + line.text("conc"));
         String plain = "write-" + ContenderMain.WRITES_BESIDE_STREAMS;
         List<ResultLine> without = loads.getOrDefault(plain, List.of());

@@ -140,7 +140,8 @@ final class RunningSystem {
                     result.number("ops")
                             + ResultLine.parse(await(other, "result", window)).number("ops"));
         }
-        return Optional.of(heading(load.kind()).with("conc", load.callers()).with(measurement.line(result, before, after)));
+        return Optional.of(
+                heading(load.kind()).with("conc", load.callers()).with(measurement.line(result, before, after)));
     }
 
     private List<NodeProcess> users(Load load) throws InterruptedException {
