@@ -4,7 +4,6 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
-import io.reactorraft.spring.boot.internal.node.InjectedNode;
 import io.reactorraft.testkit.TestRaft;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -59,12 +58,10 @@ public class TestRaftAutoConfiguration {
         }
     }
 
-    /** The starter gives it the types of its state machine. It lives as a node in production does, so no open stream holds a test up. */
+    /** The starter gives it the types of its state machine. */
     @Bean(name = NODE, destroyMethod = "")
-    RaftNode<?, ?> raftNode(
-            TestRaft raft, ObjectProvider<StateMachine<?, ?>> stateMachine, InjectedNode.Factory injected) {
+    RaftNode<?, ?> raftNode(TestRaft raft, ObjectProvider<StateMachine<?, ?>> stateMachine) {
         StateMachine<?, ?> machine = stateMachine.getIfAvailable();
-        RaftNode<?, ?> node = machine == null ? raft.node() : raft.node(machine);
-        return injected.of(node);
+        return machine == null ? raft.node() : raft.node(machine);
     }
 }
