@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.LeadershipGranted;
 import io.reactorraft.spring.LeadershipRevoked;
 import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.testkit.FreePorts;
@@ -72,6 +73,7 @@ class PlannedStopTest {
         private final RaftLeadership leadership;
         private final List<String> seen = new CopyOnWriteArrayList<>();
         private volatile boolean running;
+        private volatile boolean wasGranted;
 
         Server(RaftNode<Long, Long> node, RaftLeadership leadership) {
             this.node = node;
@@ -80,6 +82,11 @@ class PlannedStopTest {
 
         List<String> seen() {
             return seen;
+        }
+
+        @EventListener
+        void on(LeadershipGranted granted) {
+            wasGranted = true;
         }
 
         @EventListener
@@ -144,6 +151,8 @@ class PlannedStopTest {
                 .orElseThrow();
         Work work = leader.getBean(Work.class);
         Server server = leader.getBean(Server.class);
+        // Listeners get the latest change alone, so they may hear nothing of a leadership that ends at once.
+        Soon.until("the listener knows of the leadership", () -> server.wasGranted);
         RaftNode<?, ?> node = leader.getBean(RaftNode.class);
         Flux<Leadership> shown = node.leadership();
         Thread job = new Thread(() -> {
