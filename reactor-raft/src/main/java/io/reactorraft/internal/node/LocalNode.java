@@ -50,7 +50,7 @@ import reactor.core.publisher.Mono;
 public final class LocalNode<C, R> implements RaftNode<C, R> {
     private final NodeContext node;
     private final NodeComponents<C, R> parts;
-    private final RaftPart<?, C, R> own;
+    private final LocalPart<?, C, R> own;
     private final ErrorWatch errors = new ErrorWatch();
 
     public LocalNode(NodeSettings settings, NodeServices services, Machines<C, R> machines, NodeThreads threads) {
@@ -188,7 +188,7 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
         if (index < 1) {
             throw new IllegalArgumentException("entries have an index of 1 and more, got " + index);
         }
-        return parts.proposer().skip(index, absentVoters);
+        return own.proposer().skip(index, absentVoters);
     }
 
     @Override
@@ -198,7 +198,7 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
 
     @Override
     public Mono<Void> setLeaseReads(boolean on) {
-        return parts.proposer().setLeaseReads(on);
+        return own.proposer().setLeaseReads(on);
     }
 
     @Override

@@ -35,20 +35,20 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     private final S state;
     private final Proposer<C, R> proposer;
 
-    private LocalPart(NodeComponents<?, ?> parts, Machine<C, R> machine, S state, Proposer<C, R> proposer) {
+    private LocalPart(NodeComponents<?, ?> parts, Machine<C, R> machine, S state, PendingProposals<R> proposals) {
         this.node = parts.node();
         this.reader = parts.reader();
         this.lastWork = parts.lastWork();
         this.streams = parts.streams();
         this.machine = machine;
         this.state = state;
-        this.proposer = proposer;
+        this.proposer = new Proposer<>(node, machine, parts.applier(), proposals);
     }
 
     /** The application's own state. */
-    static <C, R> RaftPart<?, C, R> ofApplication(NodeComponents<C, R> parts) {
+    static <C, R> LocalPart<?, C, R> ofApplication(NodeComponents<C, R> parts) {
         Machine<C, R> own = parts.applier().machines().own();
-        return new LocalPart<>(parts, own, own.state(), parts.proposer());
+        return new LocalPart<>(parts, own, own.state(), parts.proposals());
     }
 
     /** The part whose state machine is of this type. */
@@ -57,11 +57,11 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
         Machine<C, R> machine =
                 (Machine<C, R>) parts.applier().machines().partOf(type).machine();
         PendingProposals<R> proposals = (PendingProposals<R>) parts.proposals();
-        return new LocalPart<>(
-                parts,
-                machine,
-                type.cast(machine.state()),
-                new Proposer<>(parts.node(), machine, parts.applier(), proposals));
+        return new LocalPart<>(parts, machine, type.cast(machine.state()), proposals);
+    }
+
+    Proposer<C, R> proposer() {
+        return proposer;
     }
 
     @Override

@@ -14,7 +14,6 @@ import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
 import io.reactorraft.internal.proposal.GroupClock;
 import io.reactorraft.internal.proposal.PendingProposals;
-import io.reactorraft.internal.proposal.Proposer;
 import io.reactorraft.internal.read.PendingReads;
 import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.snapshot.SnapshotTaker;
@@ -35,7 +34,6 @@ record NodeComponents<C, R>(
         Applier<C, R> applier,
         GroupClock clock,
         PendingProposals<R> proposals,
-        Proposer<C, R> proposer,
         SnapshotTaker snapshots,
         PendingReads reads,
         Reader reader,
@@ -76,7 +74,6 @@ record NodeComponents<C, R>(
                 applier,
                 clock,
                 proposals,
-                new Proposer<>(node, machines.own(), applier, proposals),
                 snapshots,
                 reads,
                 reader,
