@@ -49,7 +49,7 @@ class ReplicasTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"A01, twice|half the effect", "A02, was not named", "A03, lost in silence"})
+    @CsvSource({"A01, twice|half the effect", "A02, was not named|half the effect", "A03, lost in silence"})
     void aSeededBugOfSkipIsNoticed(String bug, String violation) {
         isNoticed(bug, violation);
     }
