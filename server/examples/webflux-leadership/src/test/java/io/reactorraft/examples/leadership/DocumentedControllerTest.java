@@ -171,7 +171,7 @@ class DocumentedControllerTest {
 
     @Test
     @SuppressWarnings("unchecked")
-    void theEventsForABrowserResumeAndEndWithTheApplication() throws Exception {
+    void theEventsForABrowserResumeAndEndWithTheNode() throws Exception {
         write("Counter", programNamed("Counter", "state-machines.md"));
         write("CounterEvents", programNamed("CounterEvents", "commits.md"));
         compile("Counter", "CounterEvents");
@@ -196,7 +196,7 @@ class DocumentedControllerTest {
             events(resuming(http, ids.get(0)))
                     .as(StepVerifier::create)
                     .expectNext("added 2 " + ids.get(1))
-                    .then(application::stop)
+                    .then(() -> node.stop().block(SOON))
                     .expectComplete()
                     .verify(SOON);
         }
