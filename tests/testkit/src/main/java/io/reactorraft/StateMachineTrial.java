@@ -10,6 +10,7 @@ import io.reactorraft.internal.threads.TaskWorker;
 import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.RuntimeState;
+import io.reactorraft.testkit.internal.world.ForwardingMachine;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** Does with one state machine what a node does, with the caller's thread as the apply thread. */
@@ -38,7 +40,10 @@ public final class StateMachineTrial {
         return StateMachineUse.by(node, node, machine)::end;
     }
 
-    /** Why the node would not go on with the restored state; null: it would. */
+    /**
+     * Why the node would not go on with the restored state; null: it would. The store of a {@link DiskStateMachine} must be open and new,
+     * and is neither committed nor closed here.
+     */
     public static @Nullable Throwable restore(StateMachine<?, ?> machine, List<ByteBuffer> snapshot) {
         return restore(machine, snapshot, Math.max(RuntimeState.FIRST_RULES, machine.version()));
     }
@@ -52,7 +57,8 @@ public final class StateMachineTrial {
                 .build();
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         boolean[] done = {false};
-        new ReplicatedState(Machines.of(machine))
+        StateMachine<?, ?> restored = machine instanceof DiskStateMachine ? new OpenStore<>(machine) : machine;
+        new ReplicatedState(Machines.of(restored))
                 .restore(
                         metadata,
                         Flux.fromIterable(snapshot)
@@ -78,6 +84,26 @@ public final class StateMachineTrial {
             return stopped;
         } finally {
             delivery.dispose();
+        }
+    }
+
+    /** A store that its owner has opened. The runtime takes it for an ordinary state machine, and leaves its files alone. */
+    private static final class OpenStore<C, R> extends ForwardingMachine<C, R> {
+        private final StateMachine<C, R> store;
+
+        OpenStore(StateMachine<C, R> store) {
+            super(store);
+            this.store = store;
+        }
+
+        @Override
+        public Flux<ByteBuffer> snapshot() {
+            return Flux.empty(); // the runtime asks for a state to go back to, and nothing goes back here
+        }
+
+        @Override
+        public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+            return store.restore(snapshot);
         }
     }
 

@@ -48,6 +48,12 @@ public final class VirtualInstance {
             StateMachine<C, R> stateMachine,
             Map<String, StateMachine<?, ?>> parts,
             Supplier<? extends LogStore> logs) {
+        if (stateMachine instanceof DiskStateMachine) {
+            throw new IllegalArgumentException(
+                    "a node with a Discovery cannot have a DiskStateMachine: it keeps no data directory");
+        }
+        Machines<C, R> machines = new Machines<>(stateMachine, parts);
+        VirtualNode.refusePartsOnDisk(machines);
         return new RenewingNode<>(
                 new InstanceSettings(
                         "simulated",
@@ -68,7 +74,7 @@ public final class VirtualInstance {
                         new NoFiles(),
                         settings.metrics(),
                         Tracing.NONE),
-                new Machines<>(stateMachine, parts),
+                machines,
                 new NodeThreads(
                         process.newThread(),
                         process.newThread(),

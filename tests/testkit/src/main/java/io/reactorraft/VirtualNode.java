@@ -61,13 +61,28 @@ public final class VirtualNode {
             LongSupplier nanoTime,
             long seed) {}
 
-    /** What simulations leave as it is, and tests of this package do not. */
+    /**
+     * What simulations leave as it is, and tests of this package do not.
+     *
+     * @param dataDir a real directory; null: the node has no files
+     */
     record Special(
             Set<String> foundWithout,
             NodeSettings.@Nullable Force force,
             RaftMetrics metrics,
             Tracing tracing,
-            int leaderPriority) {}
+            int leaderPriority,
+            @Nullable Path dataDir) {
+
+        Special(
+                Set<String> foundWithout,
+                NodeSettings.@Nullable Force force,
+                RaftMetrics metrics,
+                Tracing tracing,
+                int leaderPriority) {
+            this(foundWithout, force, metrics, tracing, leaderPriority, null);
+        }
+    }
 
     /** The state machine of a node that only takes part in elections, as {@link RaftNode#builder(String)} has it. */
     public static StateMachine<Void, Void> electionOnly() {
@@ -103,13 +118,50 @@ public final class VirtualNode {
             Map<String, StateMachine<?, ?>> parts,
             Clockwork clockwork,
             long lastIndex) {
-        NodeSettings.Force force = new NodeSettings.Force(place.self().id(), lastIndex, report -> {});
-        Special special = new Special(Set.of(), force, RaftMetrics.NONE, Tracing.NONE, 0);
+        Special special = new Special(Set.of(), force(place, lastIndex), RaftMetrics.NONE, Tracing.NONE, 0);
         return create(place, special, new Machines<>(stateMachine, parts), clockwork);
+    }
+
+    /**
+     * A node with a real data directory, which a {@link DiskStateMachine} needs for its store. The directory belongs to the node's log: give
+     * it to each node on that log, and delete it with the log. If you abandon a node to simulate a crash, close its store.
+     *
+     * @param forcedAfter as {@code lastIndex} of {@link #createForced}; 0: no cluster is forced
+     */
+    public static <C, R> RaftNode<C, R> createIn(
+            Path dataDir,
+            Place place,
+            StateMachine<C, R> stateMachine,
+            Map<String, StateMachine<?, ?>> parts,
+            Clockwork clockwork,
+            long forcedAfter) {
+        NodeSettings.Force force = forcedAfter == 0 ? null : force(place, forcedAfter);
+        Special special = new Special(Set.of(), force, RaftMetrics.NONE, Tracing.NONE, 0, dataDir);
+        return create(place, special, new Machines<>(stateMachine, parts), clockwork);
+    }
+
+    private static NodeSettings.Force force(Place place, long lastIndex) {
+        return new NodeSettings.Force(place.self().id(), lastIndex, report -> {});
+    }
+
+    /** The builder refuses these, and a virtual node is not made by the builder. */
+    static void refusePartsOnDisk(Machines<?, ?> machines) {
+        machines.parts().stream()
+                .filter(part -> part.machine().state() instanceof DiskStateMachine)
+                .forEach(part -> {
+                    throw new IllegalArgumentException("the part '" + part.name()
+                            + "' is a DiskStateMachine, and only the application's own state machine may be one");
+                });
     }
 
     static <C, R> RaftNode<C, R> create(Place place, Special special, Machines<C, R> machines, Clockwork clockwork) {
         Member self = place.self();
+        Path dataDir = special.dataDir();
+        refusePartsOnDisk(machines);
+        if (dataDir == null && machines.own().state() instanceof DiskStateMachine) {
+            throw new IllegalArgumentException("a DiskStateMachine needs a real directory for its store: make its node with"
+                    + " VirtualNode.createIn(...), or with a SimulatedHost");
+        }
         return new LocalNode<>(
                 new NodeSettings(
                         "simulated",
@@ -118,7 +170,7 @@ public final class VirtualNode {
                         self.address(),
                         place.members(),
                         special.foundWithout(),
-                        Path.of("simulated", self.id()),
+                        dataDir == null ? Path.of("simulated", self.id()) : dataDir,
                         place.config(),
                         place.joinVia(),
                         special.force(),

@@ -4,11 +4,13 @@ import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.testkit.SimulatedHost.SnapshotFault;
+import io.reactorraft.testkit.SimulatedHost.SnapshotStep;
 import io.reactorraft.testkit.internal.world.Dice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -23,6 +25,7 @@ final class FaultySnapshotStore implements SnapshotStore {
     private final Scheduler thread;
     private final Dice dice;
     private final Supplier<SnapshotFault> fault;
+    private final Predicate<SnapshotStep> survives;
 
     /** A failure that the simulation has ordered. */
     static final class Failure extends IOException {
@@ -33,8 +36,10 @@ final class FaultySnapshotStore implements SnapshotStore {
         }
     }
 
-    FaultySnapshotStore(InMemoryDisk disk, Scheduler thread, Dice dice, Supplier<SnapshotFault> fault) {
-        this.store = new InMemorySnapshotStore(disk);
+    /** {@code survives} is told each step, and answers whether the process still lives. */
+    FaultySnapshotStore(InMemoryDisk disk, Scheduler thread, Dice dice, Supplier<SnapshotFault> fault, Predicate<SnapshotStep> survives) {
+        this.store = new InMemorySnapshotStore(disk, Path.of("simulated"));
+        this.survives = survives;
         this.thread = thread;
         this.dice = dice;
         this.fault = fault;
@@ -53,12 +58,12 @@ final class FaultySnapshotStore implements SnapshotStore {
     @Override
     public Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         Mono<ByteBuffer> fsync = aWhile().then(failsAt(SnapshotFault.SAVES_FAIL));
-        return store.save(metadata, content.concatWith(fsync));
+        return between(SnapshotStep.BEFORE_SAVE, store.save(metadata, content.concatWith(fsync)), SnapshotStep.AFTER_SAVE);
     }
 
     @Override
     public Mono<Long> marked(SnapshotMetadata snapshot) {
-        return store.marked(snapshot);
+        return between(SnapshotStep.BEFORE_OLDER_ARE_DELETED, store.marked(snapshot), SnapshotStep.AFTER_OLDER_ARE_DELETED);
     }
 
     @Override
@@ -89,6 +94,11 @@ final class FaultySnapshotStore implements SnapshotStore {
     @Override
     public Mono<Void> close() {
         return store.close();
+    }
+
+    private <T> Mono<T> between(SnapshotStep before, Mono<T> work, SnapshotStep after) {
+        return Mono.defer(() -> survives.test(before) ? work : Mono.<T>never())
+                .flatMap(done -> survives.test(after) ? Mono.just(done) : Mono.never());
     }
 
     private Mono<Long> aWhile() {

@@ -34,6 +34,7 @@ public final class InMemorySnapshotStore implements SnapshotStore {
     private static final int BUFFERS_IN_FLIGHT = 4;
 
     private final InMemoryDisk disk;
+    private final @Nullable Path place;
     private @Nullable Opened opened;
     private boolean closed;
     private final Set<String> unmarked = new HashSet<>();
@@ -49,10 +50,18 @@ public final class InMemorySnapshotStore implements SnapshotStore {
     /** A store whose snapshots lie on the disk given. */
     public InMemorySnapshotStore(InMemoryDisk disk) {
         this.disk = disk;
+        this.place = null;
+    }
+
+    /** A store whose snapshots lie at this place of the disk, whichever directory it is opened in. So that directory may be moved. */
+    public InMemorySnapshotStore(InMemoryDisk disk, Path place) {
+        this.disk = disk;
+        this.place = place;
     }
 
     @Override
-    public Mono<Void> open(Path directory, Owner owner, LogStore log) {
+    public Mono<Void> open(Path named, Owner owner, LogStore log) {
+        Path directory = place == null ? named : place;
         return Mono.fromRunnable(() -> {
             synchronized (disk) {
                 if (closed) {

@@ -2,12 +2,15 @@ package io.reactorraft.testkit;
 
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -40,7 +43,7 @@ final class SharedResults<C, R> {
 
     /** For the application's node. */
     StateMachine<C, R> original() {
-        return new Original();
+        return machine instanceof DiskStateMachine<C, R> store ? new OnDisk(store) : new Original();
     }
 
     /** For one other member. */
@@ -86,7 +89,7 @@ final class SharedResults<C, R> {
         return result;
     }
 
-    private final class Original implements StateMachine<C, R> {
+    private class Original implements StateMachine<C, R> {
         @Override
         public Codec<C> commandCodec() {
             return machine.commandCodec();
@@ -142,6 +145,30 @@ final class SharedResults<C, R> {
         @Override
         public boolean needsOneThread() {
             return machine.needsOneThread();
+        }
+    }
+
+    /** The node sees that the original keeps its state on disk. */
+    private final class OnDisk extends Original implements DiskStateMachine<C, R> {
+        private final DiskStateMachine<C, R> store;
+
+        OnDisk(DiskStateMachine<C, R> store) {
+            this.store = store;
+        }
+
+        @Override
+        public Optional<ByteBuffer> open(Path directory) throws Exception {
+            return store.open(directory);
+        }
+
+        @Override
+        public void commit(ByteBuffer note) throws Exception {
+            store.commit(note);
+        }
+
+        @Override
+        public void close() throws Exception {
+            store.close();
         }
     }
 

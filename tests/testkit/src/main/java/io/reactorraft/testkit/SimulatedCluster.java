@@ -1,5 +1,6 @@
 package io.reactorraft.testkit;
 
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.StateMachine;
@@ -30,6 +31,9 @@ import java.util.random.RandomGenerator;
  * in the end on their snapshots; that leadership is shown at most once a term, and only when caught up; and that the
  * group gets to work again once the faults are over. In the end the commands are repeated on new state machines, which finds
  * usual mistakes in {@code apply}, {@code snapshot} and {@code restore}, and names them.
+ *
+ * <p>A {@link DiskStateMachine} gets a temporary directory for each simulated disk. A crash closes its store, which drops what was not
+ * committed. Its snapshots and restores must stay on the thread that calls them, or a seed is not the same run twice.
  *
  * <p>Immutable: each method answers a changed copy. {@link #check} runs on the caller's thread and takes no real time to
  * wait; a seed is a few ten milliseconds of work.
@@ -160,7 +164,11 @@ public final class SimulatedCluster<C, R> {
     private SimulatedGroup<C, R> tried(long seed) {
         Function<? super RandomGenerator, ? extends C> unused = plan.requireCommands();
         SimulatedGroup<C, R> group = new SimulatedGroup<>(plan, seed);
-        new Trial<>(group, plan, CLIENTS).run(plan.modeOf(seed), FAULTS_NANOS, LEAST_EVENTS);
+        try {
+            new Trial<>(group, plan, CLIENTS).run(plan.modeOf(seed), FAULTS_NANOS, LEAST_EVENTS);
+        } finally {
+            group.deleteFiles();
+        }
         return group;
     }
 

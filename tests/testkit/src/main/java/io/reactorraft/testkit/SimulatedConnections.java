@@ -68,7 +68,11 @@ public final class SimulatedConnections<C, R> {
     /** Runs the seed to its end, or to its first violation. */
     public SimulationReport run(long seed) {
         SimulatedGroup<C, R> group = new SimulatedGroup<>(plan, seed);
-        new Run(group).run();
+        try {
+            new Run(group).run();
+        } finally {
+            group.deleteFiles();
+        }
         return new SimulationReport(
                 seed,
                 group.time().happened(),

@@ -1,39 +1,53 @@
 package io.reactorraft.testkit;
 
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.Member;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.VirtualNode;
 import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.testkit.internal.cluster.SimulatedGroup;
+import io.reactorraft.testkit.internal.world.DataDirectory;
 import io.reactorraft.testkit.internal.world.Dice;
 import io.reactorraft.testkit.internal.world.DurableLog;
 import io.reactorraft.testkit.internal.world.Incarnation;
+import io.reactorraft.testkit.internal.world.KillableStore;
 import io.reactorraft.testkit.internal.world.ProbingTransport;
 import io.reactorraft.testkit.internal.world.SimulatedDisk;
 import io.reactorraft.testkit.internal.world.SimulatedNetwork;
 import io.reactorraft.testkit.internal.world.VirtualScheduler;
 import io.reactorraft.testkit.internal.world.VirtualTime;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A machine of a {@link SimulatedWorld}: a disk that lasts, and one process at a time. One thread. */
+/**
+ * A machine of a {@link SimulatedWorld}: a disk that lasts, and one process at a time. From its first {@link DiskStateMachine} on, the disk
+ * also has a real temporary directory. One thread.
+ */
 public final class SimulatedHost {
     private static final int MAX_DRIFT_PARTS_PER_MILLION = 20_000;
     private static final int MAX_SKEW_MILLIS = 5_000;
 
     private final String id;
     private final SimulatedDisk disk;
-    private final InMemoryDisk snapshots = new InMemoryDisk();
+    private final InMemoryDisk snapshots;
+    private final DataDirectory files = new DataDirectory();
+    private final List<SimulatedHost> copies = new ArrayList<>();
     private final SimulatedNetwork network;
     private final Dice dice;
     private SnapshotFault snapshotFault = SnapshotFault.NONE;
     private long forcedAfter;
     private @Nullable Incarnation process;
     private @Nullable VirtualScheduler apply;
+    private @Nullable KillableStore<?, ?> store;
+    private Consumer<SnapshotStep> watcher = step -> {};
 
     /** What is wrong with a snapshot store. */
     public enum SnapshotFault {
@@ -46,8 +60,21 @@ public final class SimulatedHost {
         LOADS_FAIL
     }
 
-    SimulatedHost(String id, SimulatedDisk disk, SimulatedNetwork network, Dice dice) {
+    /** A moment in the life of a snapshot, be it the node's own or a leader's. */
+    public enum SnapshotStep {
+        BEFORE_SAVE,
+        AFTER_SAVE,
+        BEFORE_MARK,
+        AFTER_MARK,
+        BEFORE_OLDER_ARE_DELETED,
+        AFTER_OLDER_ARE_DELETED,
+        BEFORE_COMPACTION,
+        AFTER_COMPACTION
+    }
+
+    SimulatedHost(String id, SimulatedDisk disk, InMemoryDisk snapshots, SimulatedNetwork network, Dice dice) {
         this.id = id;
+        this.snapshots = snapshots;
         this.disk = disk;
         this.network = network;
         this.dice = dice;
@@ -76,6 +103,7 @@ public final class SimulatedHost {
         process = begun;
         apply = applyThread;
         disk.belongsTo(begun);
+        disk.watch(step -> survives(begun, SnapshotStep.valueOf(step.name())));
         VirtualNode.Place place = new VirtualNode.Place(
                 self,
                 founders,
@@ -83,7 +111,7 @@ public final class SimulatedHost {
                 config,
                 new ProbingTransport(network.transport(id, begun), time, dice),
                 disk,
-                new FaultySnapshotStore(snapshots, new VirtualScheduler(time, begun, dice), dice, () -> snapshotFault));
+                new FaultySnapshotStore(snapshots, new VirtualScheduler(time, begun, dice), dice, () -> snapshotFault, step -> survives(begun, step)));
         VirtualNode.Clockwork clockwork = new VirtualNode.Clockwork(
                 new VirtualScheduler(time, begun, dice),
                 applyThread,
@@ -91,9 +119,57 @@ public final class SimulatedHost {
                 () -> Instant.ofEpochMilli(begun.wallMillis()),
                 begun::nanoTime,
                 dice.nextLong());
+        if (machine instanceof DiskStateMachine<C, R> onDisk) {
+            KillableStore<C, R> killable = new KillableStore<>(onDisk);
+            store = killable;
+            return VirtualNode.createIn(files.path(), place, killable, parts, clockwork, forcedAfter);
+        }
+        if (files.exists()) {
+            return VirtualNode.createIn(files.path(), place, machine, parts, clockwork, forcedAfter);
+        }
         return forcedAfter == 0
                 ? VirtualNode.create(place, machine, parts, clockwork)
                 : VirtualNode.createForced(place, machine, parts, clockwork, forcedAfter);
+    }
+
+    private boolean survives(Incarnation running, SnapshotStep step) {
+        if (!running.dead()) {
+            watcher.accept(step);
+        }
+        return !running.dead();
+    }
+
+    /** The watcher is told each step before the node goes on, and may {@link #crash} the process there. */
+    public void watchSnapshots(Consumer<SnapshotStep> steps) {
+        watcher = steps;
+    }
+
+    /** The real data directory, which is made if need be. It holds neither the log nor the snapshots. */
+    public Path dataDir() {
+        return files.path();
+    }
+
+    /** Another machine, with a copy of the log and the snapshots as they are now, and no other file. Only one of the two may run. */
+    public SimulatedHost copyOfLog() {
+        SimulatedHost copy = new SimulatedHost(id, disk.copyFor(id), snapshots.copyOfSnapshots(), network, dice);
+        copies.add(copy);
+        return copy;
+    }
+
+    /** The machine is not used any more: closes the store, and deletes the real files, also those of all copies. */
+    void deleteFiles() {
+        copies.forEach(SimulatedHost::deleteFiles);
+        try {
+            closeStore();
+        } finally {
+            files.delete();
+        }
+    }
+
+    private void closeStore() {
+        if (store != null) {
+            store.kill();
+        }
     }
 
     /** Kills the process. The next one goes on alone, with all that the log holds. Answers the last index of that log. */
@@ -103,7 +179,7 @@ public final class SimulatedHost {
         return forcedAfter;
     }
 
-    /** Kills the process, if there is one. What the disk has not synced is lost. */
+    /** Kills the process, if there is one. What the disk has not synced is lost, and the store of a state machine is closed. */
     public void crash() {
         Incarnation killed = process;
         if (killed != null) {
@@ -111,6 +187,7 @@ public final class SimulatedHost {
             killed.kill();
             network.ended(id);
             disk.crash();
+            closeStore();
         }
     }
 
@@ -146,6 +223,21 @@ public final class SimulatedHost {
     /** The index of the latest snapshot of a leader that has replaced the log; 0: none has. */
     public long installedIndex() {
         return disk.installedIndex();
+    }
+
+    /** The snapshot that the log is marked with; the default instance: there is none. */
+    public SnapshotMetadata snapshotMark() {
+        return disk.log(SimulatedGroup.GROUP).mark();
+    }
+
+    /** The index of the last entry on the disk. */
+    public long lastIndex() {
+        return disk.log(SimulatedGroup.GROUP).lastIndex();
+    }
+
+    /** The term of the entry at this index, which lies between {@link #firstIndex} and {@link #lastIndex}. */
+    public long termAt(long index) {
+        return disk.log(SimulatedGroup.GROUP).term(index);
     }
 
     /** The index of the newest snapshot; 0: there is none. */

@@ -11,7 +11,9 @@ import io.reactorraft.testkit.internal.world.SimulatedNetwork;
 import io.reactorraft.testkit.internal.world.Story;
 import io.reactorraft.testkit.internal.world.VirtualTime;
 import io.reactorraft.testkit.internal.world.Weather;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread. Nothing happens outside of {@link #step}. The same seed and the same calls give the same run.
  */
-public final class SimulatedWorld {
+public final class SimulatedWorld implements AutoCloseable {
     private final VirtualTime time = new VirtualTime();
     private final Dice dice;
     private final Story story;
     private final Safety safety;
     private final SimulatedNetwork network;
     private final AddressSpace addresses;
+    private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
     private int disks;
 
     /** {@code listener} is told every step; null: nobody is. */
@@ -69,7 +72,21 @@ public final class SimulatedWorld {
     /** A machine with an empty disk. It takes the place of an earlier machine of this id, which must have crashed. */
     public SimulatedHost newHost(String id) {
         Dice own = dice.fork(++disks + 1L);
-        return new SimulatedHost(id, new SimulatedDisk(id, disks, time, own, safety), network, own);
+        SimulatedHost host = new SimulatedHost(id, new SimulatedDisk(id, disks, time, own, safety), new InMemoryDisk(), network, own);
+        SimulatedHost earlier = hosts.put(id, host);
+        if (earlier != null) {
+            earlier.deleteFiles();
+        }
+        return host;
+    }
+
+    /**
+     * Ends the run: closes the stores of state machines on disk, and deletes the {@link SimulatedHost#dataDir} of each host. Without this
+     * call they stay until the JVM ends.
+     */
+    @Override
+    public void close() {
+        hosts.values().forEach(SimulatedHost::deleteFiles);
     }
 
     /** Nanoseconds since the run began. */

@@ -1,5 +1,6 @@
 package io.reactorraft.testkit;
 
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.testkit.internal.cluster.SimulatedGroup;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * @param <C> commands of the state machine
  * @param <R> its results
  */
-public final class Simulation<C, R> {
+public final class Simulation<C, R> implements AutoCloseable {
     private static final long FOR_A_LEADER_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final Duration STEP = Duration.ofMillis(10);
 
@@ -111,5 +112,14 @@ public final class Simulation<C, R> {
             throw new IllegalStateException(id + " runs already; crash(\"" + id + "\") it first");
         }
         group.restart(id);
+    }
+
+    /**
+     * Ends the run: closes the stores of a {@link DiskStateMachine}, and deletes their temporary directories. Without this call they stay
+     * until the JVM ends. Other state machines do not need it.
+     */
+    @Override
+    public void close() {
+        group.deleteFiles();
     }
 }

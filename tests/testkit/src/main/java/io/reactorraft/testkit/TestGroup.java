@@ -9,6 +9,7 @@ import io.reactorraft.Role;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.spi.PeerStatus;
+import io.reactorraft.testkit.internal.world.DataDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,9 @@ final class TestGroup {
     private final Scheduler scheduler = Schedulers.newSingle("test-raft", true);
     private final InMemoryNetwork network = new InMemoryNetwork(scheduler, 1);
     private final List<TestMember> members = new ArrayList<>();
+    private final DataDirectory files = new DataDirectory();
     private final int looksPerRepeat;
+    private boolean keepsFiles;
 
     private record TestMember(RaftNode<?, ?> node, InMemoryTransport transport) {
         RaftStatus status() {
@@ -75,12 +78,17 @@ final class TestGroup {
         return IDS.subList(1, IDS.size());
     }
 
+    /** The application's member gets a real directory. To be called before that member is added. */
+    void keepFiles() {
+        keepsFiles = true;
+    }
+
     /** Adds the next member. */
     <C, R> RaftNode<C, R> add(RaftNodeBuilder<C, R> builder) {
         RaftConfig config = RaftConfig.defaults().withElectionTimeout(NO_ELECTION);
         InMemoryTransport transport = network.transport();
         RaftNode<C, R> node = builder.members("n1=memory:1", "n2=memory:2", "n3=memory:3")
-                .dataDir(Path.of("memory"))
+                .dataDir(keepsFiles && members.isEmpty() ? files.path() : Path.of("memory"))
                 .config(members.isEmpty() ? config : config.withStopGrace(QUICK_STOP))
                 .transport(transport)
                 .logStore(new InMemoryLogStore())
@@ -204,6 +212,11 @@ final class TestGroup {
                         .setTo(to.node.id())
                         .setTerm(term)
                         .build());
+    }
+
+    /** After the stop. Blocks. */
+    void deleteFiles() {
+        files.delete();
     }
 
     private TestMember member(String id) {

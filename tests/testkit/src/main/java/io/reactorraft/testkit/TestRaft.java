@@ -1,5 +1,6 @@
 package io.reactorraft.testkit;
 
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
@@ -16,8 +17,9 @@ import reactor.core.publisher.Mono;
 
 /**
  * A group in memory for the tests of an application, in which the test decides who leads. The application gets the node {@code
- * n1}, with the whole runtime of production behind it; {@code n2} and {@code n3} take part beside it. No socket is opened and no
- * file written, and leadership never changes by itself, however slow the machine is.
+ * n1}, with the whole runtime of production behind it; {@code n2} and {@code n3} take part beside it. No socket is opened, and
+ * leadership never changes by itself, however slow the machine is. No file is written, except by a {@link DiskStateMachine}: its store
+ * lies in a temporary directory until {@link #close}.
  *
  * <pre>{@code
  * var raft = new TestRaft();
@@ -72,6 +74,9 @@ public final class TestRaft implements AutoCloseable {
     public synchronized <C, R> RaftNode<C, R> node(StateMachine<C, R> stateMachine) {
         TestGroup made = newGroup();
         Consumer<Boolean> use = StateMachineTrial.take("a TestRaft", stateMachine);
+        if (stateMachine instanceof DiskStateMachine) {
+            made.keepFiles();
+        }
         SharedResults<C, R> results =
                 new SharedResults<>(stateMachine, made.others().size());
         closing = () -> {
@@ -154,6 +159,7 @@ public final class TestRaft implements AutoCloseable {
     public synchronized void close() {
         if (group != null) {
             group.stop().doFirst(closing).block(PATIENCE);
+            group.deleteFiles();
         }
     }
 

@@ -34,7 +34,7 @@ final class CopiedDisks<C, R> {
         if (id == null) {
             return;
         }
-        SimulatedMember.Directory copy = group.member(id).directory().copyFor(id);
+        Directory copy = group.member(id).directory().copyFor(id);
         group.members().forEach(group::burst);
         group.pass(TELL_NANOS);
         long held = lastCommitted(group.member(id).directory());
@@ -48,12 +48,12 @@ final class CopiedDisks<C, R> {
         }
     }
 
-    private static long lastCommitted(SimulatedMember.Directory directory) {
+    private static long lastCommitted(Directory directory) {
         return directory.log().onDisk(SimulatedGroup.GROUP).hardState().getCommit();
     }
 
     /** Then either the latest directory is found again, or the member is replaced. */
-    private void putBack(String id, SimulatedMember.Directory copy, Operator<C, R> operator) {
+    private void putBack(String id, Directory copy, Operator<C, R> operator) {
         SimulatedMember<C, R> original = group.member(id);
         group.story().tell(id, -17, 0, () -> "is started with an older copy of its directory");
         group.startCopy(id, id, copy);

@@ -46,7 +46,7 @@ final class MixedCopies<C, R> {
         }
         group.disksForget();
         group.calmDown();
-        Map<String, SimulatedMember.Directory> copies = copy(members);
+        Map<String, Directory> copies = copy(members);
         members.forEach(group::crash);
         shuffle(members);
         for (String id : members) {
@@ -69,8 +69,8 @@ final class MixedCopies<C, R> {
         check();
     }
 
-    private Map<String, SimulatedMember.Directory> copy(List<String> members) {
-        Map<String, SimulatedMember.Directory> copies = new LinkedHashMap<>();
+    private Map<String, Directory> copy(List<String> members) {
+        Map<String, Directory> copies = new LinkedHashMap<>();
         boolean hasElection = false;
         shuffle(members);
         for (String id : members) {

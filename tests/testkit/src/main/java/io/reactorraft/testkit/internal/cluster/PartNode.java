@@ -4,6 +4,7 @@ import io.reactorraft.Applied;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.Consistency;
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.Session;
@@ -31,6 +32,9 @@ final class PartNode<C, R> extends WrappedNode<C, R> {
     @SuppressWarnings("unchecked") // the class does not say what its commands and results are
     static <C, R> RaftNode<C, R> create(
             VirtualNode.Place place, Replica<C, R> replica, VirtualNode.Clockwork clockwork) {
+        if (replica.machine() instanceof DiskStateMachine) {
+            throw new IllegalArgumentException("a DiskStateMachine cannot be a part: leave out asPart()");
+        }
         RaftNode<?, ?> node = VirtualNode.create(place, new Unused(), Map.of("simulated", replica), clockwork);
         Class<Replica<C, R>> type = (Class<Replica<C, R>>) (Class<?>) Replica.class;
         return new PartNode<>(node, node.part(type));

@@ -2,6 +2,7 @@ package io.reactorraft.testkit.internal.cluster;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Committed;
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
 import io.reactorraft.StateMachineTrial;
@@ -22,6 +23,7 @@ import reactor.core.publisher.Flux;
 public final class Rehearsal<C, R> {
     private final Supplier<? extends StateMachine<C, R>> machines;
     private final Recording recording;
+    private final List<RehearsedStore<C, R>> stores = new ArrayList<>();
 
     /** What a state machine made of all commands: its results, and the snapshot behind them. */
     public record Outcome(List<ByteString> results, ByteCounts state) {}
@@ -78,14 +80,23 @@ public final class Rehearsal<C, R> {
 
     /** What is wrong with the state machine; null: nothing that is found here. */
     public @Nullable String mistake() {
-        StateMachine<C, R> first = machines.get();
-        List<Committed<C>> commands = recording.decoded(first.commandCodec());
+        try {
+            return findMistake();
+        } finally {
+            endStores();
+        }
+    }
+
+    private @Nullable String findMistake() {
+        StateMachine<C, R> made = machines.get();
+        List<Committed<C>> commands = recording.decoded(made.commandCodec());
         if (commands.isEmpty()) {
             return null;
         }
         int half = commands.size() / 2;
         int version = commands.get(half).version();
         try {
+            StateMachine<C, R> first = opened(made);
             List<ByteString> results = apply(first, commands.subList(0, half));
             Flux<ByteBuffer> captured = first.snapshot(version);
             Content then = Content.of(first.snapshot(version));
@@ -103,12 +114,44 @@ public final class Rehearsal<C, R> {
                     "snapshot() reads the state too late: its Flux shows commands that were"
                             + " applied after snapshot() had returned. Copy the state first, and return a Flux of the copy");
             requireRestored(first, then, now, version);
+            if (first instanceof RehearsedStore<C, R> store) {
+                requireDropped(store, then, commands.subList(half, commands.size()), version);
+            }
             return new Outcome(results, now.counts()).equals(outcome()) ? null : unequal();
         } catch (MistakeException found) {
             return found.getMessage();
         } catch (RuntimeException thrown) {
             return "the state machine throws " + thrown + Story.at(thrown);
         }
+    }
+
+    private StateMachine<C, R> opened(StateMachine<C, R> machine) {
+        if (!(machine instanceof DiskStateMachine<C, R> onDisk)) {
+            return machine;
+        }
+        RehearsedStore<C, R> store = new RehearsedStore<>(onDisk);
+        stores.add(store);
+        if (store.open().isPresent()) {
+            throw new MistakeException("open() answers a note for an empty directory. Keep the store in the directory that is given");
+        }
+        return store;
+    }
+
+    private void endStores() {
+        stores.forEach(RehearsedStore::end);
+        stores.clear();
+    }
+
+    /** A store that was committed with this content gets further commands, and is closed without a commit. */
+    private void requireDropped(RehearsedStore<C, R> store, Content committed, List<Committed<C>> further, int version) {
+        apply(store, further);
+        if (!store.reopen()) {
+            throw new MistakeException("open() does not answer the note of the last commit");
+        }
+        requireEqual(
+                committed,
+                Content.of(store.snapshot(version)),
+                "after close() and open() the state is not that of the last commit. Only commit() may make changes last");
     }
 
     private static void requireEqual(Content one, Content other, String otherwise) {
@@ -119,7 +162,7 @@ public final class Rehearsal<C, R> {
 
     /** A new state machine and a used one load snapshots. */
     private void requireRestored(StateMachine<C, R> used, Content then, Content now, int version) {
-        StateMachine<C, R> empty = machines.get();
+        StateMachine<C, R> empty = opened(machines.get());
         ByteCounts untouched = Content.of(empty.snapshot(version)).counts();
         load(empty, now);
         Content loaded = Content.of(empty.snapshot(version));
@@ -145,11 +188,15 @@ public final class Rehearsal<C, R> {
 
     /** All commands on a new state machine. */
     public Outcome outcome() {
-        StateMachine<C, R> machine = machines.get();
-        List<Committed<C>> commands = recording.decoded(machine.commandCodec());
-        int version = commands.isEmpty() ? 1 : commands.get(commands.size() / 2).version();
-        List<ByteString> results = apply(machine, commands);
-        return new Outcome(results, Content.of(machine.snapshot(version)).counts());
+        try {
+            StateMachine<C, R> machine = opened(machines.get());
+            List<Committed<C>> commands = recording.decoded(machine.commandCodec());
+            int version = commands.isEmpty() ? 1 : commands.get(commands.size() / 2).version();
+            List<ByteString> results = apply(machine, commands);
+            return new Outcome(results, Content.of(machine.snapshot(version)).counts());
+        } finally {
+            endStores();
+        }
     }
 
     public static String unequal() {

@@ -11,11 +11,14 @@ import io.reactorraft.testkit.internal.world.Story;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.reactivestreams.Subscription;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A user's state machine on one simulated node: numbers its commands, and reports what it applies. */
 public final class Replica<C, R> implements StateMachine<C, R> {
+    static final int PROGRESS_BYTES = 2 * Long.BYTES;
+
     private final String nodeId;
     private final StateMachine<C, R> machine;
     private final Safety safety;
@@ -125,11 +128,23 @@ public final class Replica<C, R> implements StateMachine<C, R> {
     }
 
     private Flux<ByteBuffer> withIndex(Flux<ByteBuffer> snapshot) {
-        ByteBuffer head = ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(lastIndex)
-                .putLong(history)
-                .flip();
-        return snapshot.startWith(head);
+        // After a cancel during the first buffer, the user's Flux still has to learn of it: a store then ends its read transaction.
+        AtomicBoolean isReached = new AtomicBoolean();
+        return snapshot.doFirst(() -> isReached.set(true)).startWith(progress()).doOnCancel(() -> {
+            if (!isReached.get()) {
+                snapshot.doOnSubscribe(Subscription::cancel).subscribe(buffer -> {}, failure -> {});
+            }
+        });
+    }
+
+    /** How far the replica is. */
+    ByteBuffer progress() {
+        return ByteBuffer.allocate(PROGRESS_BYTES).putLong(lastIndex).putLong(history).flip();
+    }
+
+    void readProgress(ByteBuffer progress) {
+        lastIndex = progress.getLong();
+        history = progress.getLong();
     }
 
     @Override
@@ -137,8 +152,7 @@ public final class Replica<C, R> implements StateMachine<C, R> {
         AtomicBoolean headRead = new AtomicBoolean();
         return machine.restore(snapshot.filter(buffer -> {
             if (headRead.compareAndSet(false, true)) {
-                lastIndex = buffer.getLong();
-                history = buffer.getLong();
+                readProgress(buffer);
                 return false;
             }
             return true;

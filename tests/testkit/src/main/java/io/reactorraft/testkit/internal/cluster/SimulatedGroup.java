@@ -4,7 +4,6 @@ import io.reactorraft.Member;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.testkit.Happening;
-import io.reactorraft.testkit.InMemoryDisk;
 import io.reactorraft.testkit.internal.faults.Arena;
 import io.reactorraft.testkit.internal.world.Dice;
 import io.reactorraft.testkit.internal.world.DurableLog;
@@ -57,6 +56,7 @@ public final class SimulatedGroup<C, R> implements Arena {
     private final SimulatedMember.Surroundings<C, R> around;
     private final Map<String, SimulatedMember<C, R>> members = new LinkedHashMap<>();
     private final Map<String, Integer> disks = new HashMap<>();
+    private final List<Directory> directories = new ArrayList<>();
     private final Set<String> away = new HashSet<>();
 
     public SimulatedGroup(Plan<C, R> plan, long seed) {
@@ -112,10 +112,16 @@ public final class SimulatedGroup<C, R> implements Arena {
         int number = disks.merge(self.id(), 1, Integer::sum);
         Dice own = dice.fork(self.id().hashCode() + 1_000_003L * (number - 1));
         SimulatedDisk disk = new SimulatedDisk(self.id(), number, time, own, safety);
-        SimulatedMember.Directory directory = new SimulatedMember.Directory(disk, new InMemoryDisk(), false);
+        Directory directory = new Directory(disk);
+        directories.add(directory);
         SimulatedMember<C, R> member = new SimulatedMember<>(self.id(), self, directory, joinVia, asAtFirst, around);
         members.put(self.id(), member);
         return member;
+    }
+
+    /** The run is over: closes the stores of state machines on disk, and deletes their files. */
+    public void deleteFiles() {
+        directories.forEach(Directory::delete);
     }
 
     /** The member of this id, where it is first started. */
@@ -182,7 +188,7 @@ public final class SimulatedGroup<C, R> implements Arena {
     }
 
     /** A process of the member {@code of}, which may run beside it, with this directory; it takes the place of one of the same id. */
-    void startCopy(String id, String of, SimulatedMember.Directory copy) {
+    void startCopy(String id, String of, Directory copy) {
         if (id.equals(of)) {
             crash(id);
             safety.lost(id);

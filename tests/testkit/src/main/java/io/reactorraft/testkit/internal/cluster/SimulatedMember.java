@@ -14,8 +14,6 @@ import io.reactorraft.proto.ConfState;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.testkit.Happening;
-import io.reactorraft.testkit.InMemoryDisk;
-import io.reactorraft.testkit.InMemorySnapshotStore;
 import io.reactorraft.testkit.internal.world.Dice;
 import io.reactorraft.testkit.internal.world.DiskFailedException;
 import io.reactorraft.testkit.internal.world.Incarnation;
@@ -59,19 +57,6 @@ public final class SimulatedMember<C, R> {
     private boolean lost;
     private long appliedWhenHanded;
     private long appliedBefore;
-
-    /**
-     * What lasts while processes come and go.
-     *
-     * @param isOlderCopy whether it was put back, and lacks what the member held before
-     */
-    record Directory(SimulatedDisk log, InMemoryDisk snapshots, boolean isOlderCopy) {
-
-        /** A copy that is made now, for this process. */
-        Directory copyFor(String process) {
-            return new Directory(log.copyFor(process), snapshots.copyOfSnapshots(), true);
-        }
-    }
 
     /**
      * What all members of a simulation share.
@@ -192,6 +177,7 @@ public final class SimulatedMember<C, R> {
         around.story.tell(id(), -15, 0, () -> "loses its disk");
         crash();
         lost = true;
+        directory.files().delete();
     }
 
     /** Whether the group, by its log, has it: with this very disk. */
@@ -259,7 +245,7 @@ public final class SimulatedMember<C, R> {
                 around.config,
                 around.network.transport(id(), process),
                 disk,
-                new InMemorySnapshotStore(directory.snapshots()));
+                directory.snapshotStore());
         VirtualNode.Clockwork clockwork = new VirtualNode.Clockwork(
                 new VirtualScheduler(around.time, process, dice),
                 apply,
@@ -269,7 +255,7 @@ public final class SimulatedMember<C, R> {
                 dice.nextLong());
         RaftNode<C, R> node = around.asPart
                 ? PartNode.create(place, replica, clockwork)
-                : VirtualNode.create(place, replica, clockwork);
+                : directory.createNode(place, replica, clockwork);
         LeaderJob job = new LeaderJob(
                 id(), process, new LeaderJob.Surroundings(around.time, dice, around.story, around.workers));
         Running<C, R> started = new Running<>(process, node, replica, apply, job);
@@ -351,6 +337,7 @@ public final class SimulatedMember<C, R> {
         }
         running = null;
         now.process.kill();
+        directory.closeStore();
         if (!now.ended) {
             around.network.ended(id());
         }

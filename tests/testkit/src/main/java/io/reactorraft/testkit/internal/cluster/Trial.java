@@ -1,5 +1,6 @@
 package io.reactorraft.testkit.internal.cluster;
 
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.testkit.FaultMode;
 import io.reactorraft.testkit.Happening;
@@ -162,12 +163,28 @@ public final class Trial<C, R> {
 
     private ByteCounts snapshot(String id) {
         ByteCounts counts = new ByteCounts();
+        if (group.member(id).replica().machine() instanceof DiskStateMachine) {
+            commit(id);
+        }
         @Nullable Throwable[] failure = {null};
         group.member(id).replica().machine().snapshot().subscribe(counts::add, error -> failure[0] = error);
         if (failure[0] != null) {
             group.story().violation("the snapshot of " + id + " failed: " + Objects.requireNonNull(failure[0]));
         }
         return counts;
+    }
+
+    /** A store need not capture what is not committed, and the node commits before each of its own snapshots. */
+    private void commit(String id) {
+        long limit = group.time().now() + PROGRESS_NANOS;
+        boolean[] isTaken = {false};
+        while (!isTaken[0] && group.time().now() < limit && !over()) {
+            group.member(id).node().snapshot().subscribe(taken -> isTaken[0] = true, failure -> {});
+            group.pass(LOOK_NANOS);
+        }
+        if (!isTaken[0]) {
+            group.story().violation("all faults are over, and " + id + " takes no snapshot within 15 s");
+        }
     }
 
     private <S> void checkHistory(SequentialModel<S, C, R> model) {

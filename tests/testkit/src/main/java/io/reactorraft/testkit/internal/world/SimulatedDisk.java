@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,15 @@ public final class SimulatedDisk implements LogStore {
     private boolean filled; // at some time since the process began
     private boolean failsNext;
     private boolean acknowledgesEarly;
+    private Consumer<Step> watcher = step -> {};
+
+    /** A moment at which a snapshot changes the log. */
+    public enum Step {
+        BEFORE_MARK,
+        AFTER_MARK,
+        BEFORE_COMPACTION,
+        AFTER_COMPACTION
+    }
 
     /** Something to be done in order. {@code writes}: what a crash before its sync loses. */
     private record Work(Supplier<Object> task, MonoSink<Object> sink, boolean sync, boolean writes, long sinceNanos) {}
@@ -82,6 +92,11 @@ public final class SimulatedDisk implements LogStore {
     }
 
     // --------------------------------------------------------------------------------------------------- its faults
+
+    /** The watcher is told each step before the node goes on, and may crash the process. */
+    public void watch(Consumer<Step> steps) {
+        watcher = steps;
+    }
 
     /** Syncs take up to this long from now on. */
     public void slowestSync(long nanos) {
@@ -294,6 +309,7 @@ public final class SimulatedDisk implements LogStore {
     @Override
     public Mono<Void> mark(String groupId, SnapshotMetadata snapshot) {
         return Mono.defer(() -> {
+                    watcher.accept(Step.BEFORE_MARK);
                     if (log(groupId).term(snapshot.getIndex()) == snapshot.getTerm()) {
                         return keep(groupId, snapshot);
                     }
@@ -307,7 +323,7 @@ public final class SimulatedDisk implements LogStore {
                             true,
                             true);
                 })
-                .then();
+                .then(Mono.fromRunnable(() -> watcher.accept(Step.AFTER_MARK)));
     }
 
     /** The index of the latest snapshot of a leader that has replaced a log; 0: none has. */
@@ -342,7 +358,8 @@ public final class SimulatedDisk implements LogStore {
                         },
                         true,
                         true)
-                .then();
+                .doFirst(() -> watcher.accept(Step.BEFORE_COMPACTION))
+                .then(Mono.fromRunnable(() -> watcher.accept(Step.AFTER_COMPACTION)));
     }
 
     @Override
