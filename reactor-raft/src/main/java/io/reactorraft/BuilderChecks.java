@@ -1,5 +1,6 @@
 package io.reactorraft;
 
+import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spi.Transport;
 import java.util.ArrayList;
@@ -38,8 +39,32 @@ final class BuilderChecks {
         return ids;
     }
 
+    /** After a loss of power, the store would hold entries that the log has lost. */
+    static void requireFsync(StateMachine<?, ?> own, LogStore log) {
+        if (own instanceof DiskStateMachine && (!log.isSynced() || log.isTemporary())) {
+            throw refusal(
+                    "syncEntries",
+                    "must be true for the DiskStateMachine " + own.getClass().getName()
+                            + ": after a loss of power, its store could be ahead of a log without fsync");
+        }
+    }
+
+    /** Members that a {@link Discovery} finds have no lasting disk. */
+    static void requireFitForDiscovery(
+            StateMachine<?, ?> own, Map<String, StateMachine<?, ?>> parts, boolean stateMayBeLost) {
+        if (own instanceof DiskStateMachine) {
+            throw refusal(
+                    "discovery",
+                    "gives each start an empty directory, so it cannot serve the DiskStateMachine "
+                            + own.getClass().getName() + ": use fixed members with data directories");
+        }
+        if (!stateMayBeLost) {
+            requireAcceptedLoss(own, parts);
+        }
+    }
+
     /** No state is kept without a disk, unless its owner has said so. */
-    static void requireAcceptedLoss(StateMachine<?, ?> own, Map<String, StateMachine<?, ?>> parts) {
+    private static void requireAcceptedLoss(StateMachine<?, ?> own, Map<String, StateMachine<?, ?>> parts) {
         List<String> durable = new ArrayList<>();
         if (!own.acceptsLoss()) {
             durable.add("the state machine " + own.getClass().getName());

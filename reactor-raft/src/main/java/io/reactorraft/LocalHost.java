@@ -6,6 +6,7 @@ import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.context.SafeMetrics;
 import io.reactorraft.internal.node.HostedNodes;
+import io.reactorraft.internal.state.StoreFolder;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.RaftSchedulers;
@@ -119,17 +120,26 @@ final class LocalHost implements RaftHost {
         // The log goes first: a snapshot that no mark names is removed at the next start, but a mark without its
         // snapshot is damage.
         Mono<Void> deletion =
-                open().then(Mono.defer(() -> log.delete(groupId))).then(Mono.defer(() -> snapshots.delete(groupId)));
+                open().then(Mono.defer(() -> log.delete(groupId))).then(Mono.defer(() -> deleteState(groupId)));
         return nodes.withoutNode(groupId, "delete the group", deletion).publishOn(RaftSchedulers.blocking());
     }
 
     @Override
     public Mono<Void> reuse(String groupId) {
-        // A deletion that broke off may have left snapshots.
+        // A deletion that broke off may have left snapshots, or a store.
         Mono<Void> leftovers =
-                Mono.defer(() -> log.groups().contains(groupId) ? Mono.empty() : snapshots.delete(groupId));
+                Mono.defer(() -> log.groups().contains(groupId) ? Mono.empty() : deleteState(groupId));
         Mono<Void> reuse = open().then(leftovers).then(Mono.defer(() -> log.reuse(groupId)));
         return nodes.withoutNode(groupId, "reuse its id", reuse).publishOn(RaftSchedulers.blocking());
+    }
+
+    /** Deletes the snapshots, and the store of a {@link DiskStateMachine}. */
+    private Mono<Void> deleteState(String groupId) {
+        Mono<Void> store = Mono.fromCallable(() -> {
+            new StoreFolder(settings.dataDir, groupId).delete();
+            return null;
+        });
+        return snapshots.delete(groupId).then(store.subscribeOn(RaftSchedulers.blocking()));
     }
 
     /** Both stores open once, whoever asks first. */

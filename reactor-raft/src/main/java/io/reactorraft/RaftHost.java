@@ -42,7 +42,7 @@ public interface RaftHost {
     Mono<SortedSet<String>> groups();
 
     /**
-     * Deletes this host's log and snapshots of a group for good. Other hosts keep theirs. A group without data is no error. The host has
+     * Deletes this host's log, snapshots and store of a group for good. Other hosts keep theirs. A group without data is no error. The host has
      * then forgotten its votes in that group, so it refuses to start a node of the group until {@link #reuse}.
      *
      * <p>Signals an {@link IllegalStateException} while the group has a node here that has not stopped.

@@ -3,6 +3,7 @@ package io.reactorraft;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -284,10 +285,24 @@ public interface RaftNode<C, R> {
      * timeouts, it holds what this node has. If nothing was applied since the latest one, the caller gets the latest.
      * Completes once the snapshot is durable. Cancelling does not stop it.
      *
+     * <p>With a {@link DiskStateMachine}, this snapshot has a copy of the whole state, and so have all that follow within ten minutes.
+     *
      * <p>Errors: {@link RaftException.Overloaded}, with the reason, if it could not be written now, and nothing has
      * changed; {@link RaftException.Stopped}.
      */
     Mono<SnapshotMeta> snapshot();
+
+    /**
+     * Writes the state of all state machines to a file, which {@link SavedState} reads for {@link RaftNodeBuilder#found}. The file holds
+     * every write that was acknowledged before the subscription. Proposals and reads go on meanwhile. An existing file is replaced only by
+     * a whole one. Completes once the file is durable. Cancelling stops the backup.
+     *
+     * <p>Errors: those of {@link #read}; {@link RaftException.Overloaded} while this node writes another backup; an {@link
+     * java.io.IOException} of the file; that of {@link StateMachine#snapshot}.
+     */
+    default Mono<Void> backup(Path file) {
+        return Mono.error(new UnsupportedOperationException("this implementation of RaftNode writes no backups"));
+    }
 
     /**
      * Reads the state. The result reflects everything that was acknowledged before the subscription. The query runs on

@@ -351,6 +351,7 @@ public final class RaftNodeBuilder<C, R> {
                 snapshotStore == null,
                 metrics,
                 tracing);
+        BuilderChecks.requireFsync(stateMachine, services.log());
         return maker.create(settings, services, stateMachine, parts, signals);
     }
 
@@ -407,8 +408,8 @@ public final class RaftNodeBuilder<C, R> {
                 settle != null && discovery instanceof StoreDiscovery,
                 "settle(...)",
                 "is for a list of instances, and this node has a store");
-        if (discovery != null && !stateMayBeLost) {
-            BuilderChecks.requireAcceptedLoss(stateMachine, parts);
+        if (discovery != null) {
+            BuilderChecks.requireFitForDiscovery(stateMachine, parts, stateMayBeLost);
         }
         List<String> names = discovery == null ? List.of() : discovery.serviceNames();
         String cluster = clusterId != null ? clusterId : names.isEmpty() ? "default" : names.get(0);
@@ -417,7 +418,7 @@ public final class RaftNodeBuilder<C, R> {
         if (discovery == null) {
             InstanceSettings alone = InstanceSettings.standalone(cluster, groupId, tags, config);
             return RenewingNode.create(
-                    alone, InstanceServices.inMemory(metrics, tracing), stateMachine, parts, signals);
+                    alone, InstanceServices.inMemory(stateMachine, dataDir, metrics, tracing), stateMachine, parts, signals);
         }
         InstanceSettings settings = new InstanceSettings(
                 cluster,

@@ -13,7 +13,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads a file of {@link DiscoveryStatus#savedStates}, for {@link StateMachine#restore} of a new state machine or for {@link
+ * Reads a file of {@link RaftNode#backup} or of {@link DiscoveryStatus#savedStates}, for {@link StateMachine#restore} of a new state machine or for {@link
  * RaftNodeBuilder#found}.
  *
  * <p>The file is a ZIP archive with one entry for each buffer of {@link StateMachine#snapshot}: {@code application/N}, or {@code

@@ -14,7 +14,8 @@ import reactor.core.publisher.Mono;
  * <p>The state machine must be deterministic: it has no clock ({@link Committed#time} is given), no randomness, and nothing
  * that differs between nodes.
  *
- * <p>It may keep its state in files. Each start then brings it to a known state by {@link #restore}: the latest snapshot, or else what
+ * <p>A large state in files is better off with a {@link DiskStateMachine}. Any other state machine may keep its state in files, too.
+ * Each start then brings it to a known state by {@link #restore}: the latest snapshot, or else what
  * {@link #snapshot} emitted at the data directory's first start. So <b>with a new data directory it must hold the same state as on every
  * other new member</b>: delete its files together with the directory. With a {@link Discovery}, each start has a new directory. A directory
  * of release 0.5 has no known state before its first snapshot, and applies its log to whatever the state machine holds.

@@ -58,6 +58,8 @@ public interface SnapshotStore {
     /**
      * The mark of this snapshot is durable: keeps it and the one before, and removes older ones of its group.
      *
+     * <p>A thin snapshot ({@code thin_format}) needs none to fall back on, so a store may also remove a full one before it.
+     *
      * @return up to where the log may be compacted: the index of the older one kept; 0 where there is none
      */
     Mono<Long> marked(SnapshotMetadata snapshot);

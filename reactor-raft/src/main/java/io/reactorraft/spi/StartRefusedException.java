@@ -52,7 +52,7 @@ public final class StartRefusedException extends RuntimeException {
         NOT_LET_IN,
         /**
          * The state machine object serves another node of the group, or holds the state of one that has ended: pass a new one. Or its
-         * {@code restore} has failed on the state of the directory's first start.
+         * {@code restore} has failed on the state of the directory's first start. Or it cannot open the directory's store.
          */
         STATE_MACHINE
     }

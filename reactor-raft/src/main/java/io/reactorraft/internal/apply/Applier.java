@@ -61,6 +61,7 @@ public final class Applier<C, R> {
     private volatile @Nullable Long restoresSince;
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
     private final ApplierStages stages;
+    private final StoreCommits commits;
     private final Restoration restoration;
     private final Rewind rewind;
     private final Skipping skipping;
@@ -73,12 +74,13 @@ public final class Applier<C, R> {
         this.machines = machines;
         this.view = state.view();
         this.appended = new AppendedProposals<>(settings.id());
-        this.rewind = new Rewind(node, state);
         this.application = new EntryApplication<>(state, appended);
         this.queue = new SerialQueue(node.threads().apply(), node.lifecycle()::fail);
+        this.commits = new StoreCommits(node, state, queue, this::applyNext, this::fail);
+        this.rewind = new Rewind(node, state, commits);
         this.stages = new ApplierStages(queue, this::fail);
         this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
-        this.restoration = new Restoration(node, state, queue, this::restored, this::fail);
+        this.restoration = new Restoration(node, state, commits, queue, this::restored, this::fail);
         this.watchdog = new TaskWatchdog(
                 queue,
                 settings.config().slowApply(),
@@ -194,14 +196,18 @@ public final class Applier<C, R> {
     }
 
     /**
-     * Entries are applied in order. So the next job waits while a range is read from the log, and while the applier is
-     * halted.
+     * Entries are applied in order. So the next job waits while a range is read from the log, while the store is committed,
+     * and while the applier is halted.
      */
     private void applyNext() {
         ApplierJob job;
-        while (stages.now() == ApplierStage.APPLYING && cutOff == null && (job = jobs.peek()) != null) {
+        while (stages.now() == ApplierStage.APPLYING && mayApply() && (job = jobs.peek()) != null) {
             run(job);
         }
+    }
+
+    private boolean mayApply() {
+        return cutOff == null && !commits.isUnderWay();
     }
 
     private void run(ApplierJob job) {
@@ -215,6 +221,7 @@ public final class Applier<C, R> {
             report(job, job.changes);
         }
         answerReads();
+        commits.commitIfDue();
     }
 
     private void report(ApplierJob job, List<Entry> changes) {
@@ -320,23 +327,14 @@ public final class Applier<C, R> {
         return stages.now().hasWholeState() && view.index() > 0;
     }
 
-    /** Captures the state; null if there is none to capture just now. Apply thread. */
-    public ReplicatedState.@Nullable Captured capture() {
-        if (!mayCapture() || isRewound() || cutOff != null) {
-            return null;
-        }
-        state.effects().forgetBefore(node.services().log().view(node.groupId()).firstIndex());
-        return state.capture(settings.groupId());
+    /** For snapshots and backups. */
+    public StateCapture capture() {
+        return new StateCapture(node, state, commits, queue, () -> mayCapture() && !isRewound() && cutOff == null);
     }
 
-    /** Runs the task between two batches. */
-    public void betweenBatches(Runnable task) {
-        queue.post(task);
-    }
-
-    /** See {@link FirstStates#establish}. */
-    public Mono<Void> establishFirstStates(SnapshotMetadata snapshot) {
-        return restoration.firstStates().establish(snapshot);
+    /** For the start. */
+    public Restoration restoration() {
+        return restoration;
     }
 
     /** Brings the state to a snapshot, before the loop begins. */
@@ -457,8 +455,8 @@ public final class Applier<C, R> {
     }
 
     /**
-     * Ends the applier: it finishes what it was given so far, unless it is {@link #cutOff}, and fails reads that wait for an
-     * index. Completes on the apply thread, whether or not anybody subscribes.
+     * Ends the applier: it finishes what it was given so far, unless it is {@link #cutOff}, fails reads that wait for an index,
+     * and closes the store. Completes on the apply thread, whether or not anybody subscribes.
      */
     public Mono<Void> end(RaftException why) {
         Sinks.Empty<Void> done = Sinks.empty();
@@ -467,8 +465,8 @@ public final class Applier<C, R> {
             stop();
             remains.tryEmitValue(isWhole ? state.view() : null);
             reads.end(why);
+            commits.end(isWhole).subscribe(nothing -> {}, this::fail, () -> queue.end(done::tryEmitEmpty));
         });
-        queue.end(done::tryEmitEmpty);
         return done.asMono();
     }
 

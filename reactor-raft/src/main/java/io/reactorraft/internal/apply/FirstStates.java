@@ -57,7 +57,7 @@ final class FirstStates {
     }
 
     /** Comes before the snapshot is loaded, and before anything is written to the log. The default instance stands for no snapshot. */
-    Mono<Void> establish(SnapshotMetadata snapshot) {
+    Mono<Void> establish(SnapshotMetadata snapshot, Flux<ByteBuffer> content) {
         if (node.settings()
                 .isSelfManaged()) { // its directory is never opened again, and each member begins with a snapshot
             return Mono.empty();
@@ -66,9 +66,8 @@ final class FirstStates {
                 && log.hardState(node.groupId()).getCommit() > 0) { // the log is lost: the start is refused
             return Mono.empty();
         }
-        Flux<ByteBuffer> content = Flux.defer(() -> store.load(snapshot));
         return Flux.fromStream(machines::all)
-                .filter(PartState::isPresent)
+                .filter(part -> part.isPresent() && part.store() == null)
                 .filterWhen(part -> part.isReplacedBy(snapshot, content).map(replaced -> !replaced), 1)
                 .concatMap(part -> lastIndex() == 0 ? save(part) : restoreOrSave(part, snapshot.getIndex()))
                 .then();

@@ -36,6 +36,7 @@ public final class Restoration {
     private final SerialQueue applyThread;
     private final Consumer<SnapshotMetadata> restored;
     private final Consumer<Throwable> failed;
+    private final StoreLoading store;
     private final FirstStates firstStates;
     private final Disposable.Swap work = Disposables.swap();
     private @Nullable SnapshotMetadata loading;
@@ -50,6 +51,7 @@ public final class Restoration {
     Restoration(
             NodeContext node,
             ReplicatedState state,
+            StoreCommits commits,
             SerialQueue applyThread,
             Consumer<SnapshotMetadata> restored,
             Consumer<Throwable> failed) {
@@ -58,12 +60,23 @@ public final class Restoration {
         this.applyThread = applyThread;
         this.restored = restored;
         this.failed = failed;
+        this.store = new StoreLoading(node, state, commits, applyThread);
         this.firstStates = new FirstStates(node, state.machines(), applyThread);
     }
 
     /** What a start restores where no snapshot has a state machine's state. */
     FirstStates firstStates() {
         return firstStates;
+    }
+
+    /** What a start begins with. */
+    public StoreLoading store() {
+        return store;
+    }
+
+    /** See {@link FirstStates#establish}. */
+    public Mono<Void> establishFirstStates(SnapshotMetadata snapshot) {
+        return firstStates.establish(snapshot, store.contentOf(snapshot));
     }
 
     boolean isUnderWay() {
@@ -104,8 +117,7 @@ public final class Restoration {
                         .filter(part -> part.getName().equals(known.getName()))
                         .forEach(part ->
                                 warnOfLater("the part " + part.getName(), part.getStateVersion(), known.getVersion())));
-        return load(
-                state, snapshot, Flux.defer(() -> node.services().snapshots().load(snapshot)), applyThread);
+        return store.around(snapshot, load(state, snapshot, store.contentOf(snapshot), applyThread));
     }
 
     /** Replaces the state by this content. Completes on the apply thread. */
@@ -167,6 +179,7 @@ public final class Restoration {
 
     /** What is being loaded is of no use any more: nothing further of it is shown to the application. */
     void end() {
+        store.end();
         work.dispose();
     }
 }

@@ -3,6 +3,7 @@ package io.reactorraft.internal.apply;
 import io.reactorraft.Alarm;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.KeptState;
+import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.proto.Entry;
@@ -23,6 +24,8 @@ import reactor.core.publisher.Mono;
  * <p>A young group has no snapshot yet. So the state before the first command is saved. No mark names that file, so it goes with the first
  * snapshot that has one, or at the next start.
  *
+ * <p>A {@code DiskStateMachine} goes back to its store's last commit instead.
+ *
  * <p><b>Threads.</b> Apply thread, but for {@link #failure} and {@link #alarms}.
  */
 final class Rewind {
@@ -30,6 +33,8 @@ final class Rewind {
 
     private final NodeContext node;
     private final ReplicatedState state;
+    private final StoreCommits commits;
+    private final boolean hasStore;
     private final List<KeptState> kept;
     private final Set<Long> without = new TreeSet<>();
     private @Nullable Mono<SnapshotMetadata> first;
@@ -39,7 +44,9 @@ final class Rewind {
     /** The snapshot to go back to, or else the obstacle in words. */
     record Start(@Nullable SnapshotMetadata snapshot, String obstacle) {}
 
-    Rewind(NodeContext node, ReplicatedState state) {
+    Rewind(NodeContext node, ReplicatedState state, StoreCommits commits) {
+        this.commits = commits;
+        this.hasStore = state.machines().store() != null;
         this.node = node;
         this.state = state;
         this.kept = state.machines().all().flatMap(PartState::kept).toList();
@@ -50,7 +57,7 @@ final class Rewind {
         if (first != null || !EntryApplication.isCommand(next)) {
             return false;
         }
-        Mono<SnapshotMetadata> saved = mark().getIndex() > 0 ? Mono.empty() : save();
+        Mono<SnapshotMetadata> saved = hasStore || mark().getIndex() > 0 ? Mono.empty() : save();
         first = saved;
         saved.subscribe(snapshot -> {}, this::notSaved);
         return true;
@@ -118,16 +125,22 @@ final class Rewind {
 
     /** Finds a whole state from before the entry at this index. Never fails. */
     Mono<Start> findStart(long index) {
+        String none = hasStore ? "its store has committed that entry" : "it has no snapshot from before that entry";
+        return (hasStore ? Mono.justOrEmpty(commits.noted()) : latestSnapshot())
+                .filter(found -> found.getIndex() < index)
+                .delayUntil(found -> Flux.fromIterable(kept).concatMap(each -> each.awaitFor(found.getIndex())))
+                .map(found -> new Start(found, ""))
+                .defaultIfEmpty(new Start(null, none))
+                .onErrorResume(failed ->
+                        Mono.just(new Start(null, "its state from before could not be saved or read: " + failed)));
+    }
+
+    private Mono<SnapshotMetadata> latestSnapshot() {
         return node.services()
                 .snapshots()
                 .latest(node.groupId())
                 .switchIfEmpty(first == null || mark().getIndex() > 0 ? Mono.empty() : first)
-                .filter(found -> found.getIndex() > 0 && found.getIndex() < index)
-                .delayUntil(found -> Flux.fromIterable(kept).concatMap(each -> each.awaitFor(found.getIndex())))
-                .map(found -> new Start(found, ""))
-                .defaultIfEmpty(new Start(null, "it has no snapshot from before that entry"))
-                .onErrorResume(failed ->
-                        Mono.just(new Start(null, "its state from before could not be saved or read: " + failed)));
+                .filter(found -> found.getIndex() > 0 && !Note.isThin(found));
     }
 
     /** This snapshot is about to be loaded. */

@@ -6,6 +6,7 @@ import io.reactorraft.core.CoreConfig;
 import io.reactorraft.core.LogView;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.TermStarts;
+import io.reactorraft.internal.apply.StoreLoading;
 import io.reactorraft.internal.context.MemberProtos;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
@@ -62,7 +63,7 @@ public final class NodeRecovery {
      * Opens the log first and the transport second, because the handshake tells the data id of the disk. The port is
      * probed before both, so that a taken one leaves nothing on disk.
      */
-    public Mono<Void> open() {
+    public Mono<Void> open(StoreLoading store) {
         long held = services.log().maxEntryBytes();
         if (settings.config().maxProposalBytes() + EntryLimit.OVERHEAD_BYTES > held) {
             LOG.warn(
@@ -77,11 +78,12 @@ public final class NodeRecovery {
                 .probe(settings.listen())
                 .then(Mono.defer(() -> services.log().open(settings.dataDir(), settings.clusterId(), settings.id())))
                 .delayUntil(owner -> awaitEarlierWrites())
+                .delayUntil(store::open)
                 .flatMap(owner -> services.snapshots()
                         .open(settings.dataDir(), owner, services.log())
                         .then(Mono.defer(() -> generation(owner)))
                         .flatMap(this::listen))
-                .then(Mono.defer(() -> services.snapshots().latest(settings.groupId())))
+                .then(Mono.defer(store::beginning))
                 .doOnNext(found -> snapshot = found)
                 .doOnSuccess(opened -> {
                     // If something was committed and the log is empty, the log was lost. The core refuses it.
@@ -148,9 +150,10 @@ public final class NodeRecovery {
                 .getMembersList()
                 .forEach(member -> own.addFounders(member.toBuilder()
                         .setAddresses(0, listed.getOrDefault(member.getId(), member.getAddresses(0)))));
+        SnapshotMetadata mark = services.log().snapshotMark(settings.groupId());
         return own.setState(SnapshotMetadata.newBuilder()
-                        .setSizeBytes(snapshot.getSizeBytes())
-                        .setCrc32C(snapshot.getCrc32C()))
+                        .setSizeBytes(mark.getSizeBytes())
+                        .setCrc32C(mark.getCrc32C()))
                 .build();
     }
 
@@ -169,12 +172,11 @@ public final class NodeRecovery {
 
     /** What was committed by the end of the last run, as far as the disk knows. */
     public long committed() {
-        String group = settings.groupId();
-        return committedAsMarked(services.log().hardState(group), services.log().snapshotMark(group))
+        return hardState()
                 .getCommit();
     }
 
-    /** The newest snapshot; the default instance if there is none. */
+    /** The newest snapshot, or the note of the store; the default instance if there is none. */
     public SnapshotMetadata snapshot() {
         return snapshot;
     }
@@ -241,11 +243,11 @@ public final class NodeRecovery {
         return services.log().view(settings.groupId()).lastIndex();
     }
 
-    /** A snapshot's mark may have become durable before the commit index that it implies. */
-    private static HardState committedAsMarked(HardState state, SnapshotMetadata mark) {
-        return mark.getIndex() > state.getCommit()
-                ? state.toBuilder().setCommit(mark.getIndex()).build()
-                : state;
+    /** A snapshot's mark, or the note of the store, may have become durable before the commit index that it implies. */
+    private HardState hardState() {
+        HardState state = services.log().hardState(settings.groupId());
+        long implied = Math.max(services.log().snapshotMark(settings.groupId()).getIndex(), snapshot.getIndex());
+        return implied > state.getCommit() ? state.toBuilder().setCommit(implied).build() : state;
     }
 
     /** The latest terms up to the end of the log: those of the snapshot, and those that began after it. */
@@ -291,8 +293,7 @@ public final class NodeRecovery {
             return new RawNode(
                     core,
                     services.log().view(group),
-                    committedAsMarked(
-                            services.log().hardState(group), services.log().snapshotMark(group)),
+                    hardState(),
                     snapshot.getConfState(),
                     snapshot.getIndex());
         } catch (IllegalArgumentException contradictory) {

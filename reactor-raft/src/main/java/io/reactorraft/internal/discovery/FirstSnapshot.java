@@ -5,8 +5,10 @@ import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.DiskStore;
 import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.state.StoreFolder;
 import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupState;
@@ -14,6 +16,7 @@ import io.reactorraft.proto.Part;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.StateSource;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -83,14 +86,24 @@ final class FirstSnapshot {
     }
 
     /** Log and snapshots are open, and empty. */
-    Mono<Void> write(NodeServices services, io.reactorraft.proto.Member self) {
+    Mono<Void> write(NodeServices services, Path dataDir, io.reactorraft.proto.Member self) {
         Scheduler apply = instance.threads().apply();
         Mono<Void> prepared = survivor == null ? instance.machines().restoreFirstStates(apply) : Mono.empty();
-        return prepared.then(Mono.fromCallable(() ->
+        return prepared.then(openStore(dataDir))
+                .then(Mono.fromCallable(() ->
                                 new ReplicatedState(instance.machines()).beginGroup(outline(self), this::handClaimsTo))
                         .subscribeOn(apply))
                 .flatMap(captured -> services.snapshots().save(captured.metadata(), captured.content()))
                 .flatMap(saved -> Founding.mark(services.log(), services.snapshots(), saved));
+    }
+
+    /** Only a standalone node may have a store. Its member begins the store anew, from this snapshot. */
+    private Mono<Void> openStore(Path dataDir) {
+        DiskStore store = instance.machines().store();
+        StoreFolder folder = new StoreFolder(dataDir, instance.settings().groupId());
+        return store == null
+                ? Mono.empty()
+                : store.close(instance.threads().apply()).then(Mono.fromRunnable(() -> store.openEmpty(folder)));
     }
 
     /** All of the snapshot but the state machines. Sessions end with their group. */

@@ -1,5 +1,7 @@
 package io.reactorraft.internal.discovery;
 
+import io.reactorraft.DiskStateMachine;
+import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.SafeMetrics;
 import io.reactorraft.internal.standalone.MemoryLog;
@@ -10,7 +12,9 @@ import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
+import java.nio.file.Path;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** What each membership works with. Each function gets the id of a new membership, which closes what the function makes. */
 public record InstanceServices(
@@ -25,13 +29,13 @@ public record InstanceServices(
         metrics = SafeMetrics.of(metrics);
     }
 
-    /** Services without a port and without files. */
-    public static InstanceServices inMemory(RaftMetrics metrics, Tracing tracing) {
+    /** Services without a port. Their only files are those of a {@code DiskStateMachine}, in a temporary directory below {@code parent}. */
+    public static InstanceServices inMemory(StateMachine<?, ?> own, @Nullable Path parent, RaftMetrics metrics, Tracing tracing) {
         return new InstanceServices(
                 id -> new NoTransport(),
                 id -> new MemoryLog(),
                 id -> new MemorySnapshots(),
-                Workspace.NONE,
+                own instanceof DiskStateMachine ? new TemporaryDirectories(parent) : Workspace.NONE,
                 metrics,
                 tracing);
     }

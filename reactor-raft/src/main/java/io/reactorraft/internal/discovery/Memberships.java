@@ -13,6 +13,7 @@ import io.reactorraft.StoreStatus;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.leadership.HandoverDrains;
 import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.state.DiskStore;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.proto.GroupOrigin;
 import java.time.Duration;
@@ -135,9 +136,10 @@ final class Memberships<C, R> implements SelfManagedGroup, Tenure.Owner<C, R> {
         Mono<Void> idle = Mono.fromRunnable(() -> {})
                 .subscribeOn(instance.threads().apply())
                 .then();
+        DiskStore store = machines.store();
         return instance.briefly(machines.calls()
                 .close(instance.lifecycle()::why, instance.threads().timers())
-                .then(idle));
+                .then(store == null ? idle : store.close(instance.threads().apply())));
     }
 
     /** Ends the present membership in order, and all streams. Never fails. */

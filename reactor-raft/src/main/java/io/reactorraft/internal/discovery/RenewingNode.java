@@ -22,6 +22,7 @@ import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -211,6 +212,11 @@ public final class RenewingNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<SnapshotMeta> snapshot() {
         return requests.mono(LocalNode::snapshot);
+    }
+
+    @Override
+    public Mono<Void> backup(Path file) {
+        return requests.mono(member -> member.backup(file));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.reactorraft.internal.discovery;
 
+import io.reactorraft.internal.state.Folders;
+import io.reactorraft.internal.state.StateArchive;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
 import java.io.IOException;
@@ -16,12 +18,10 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +123,7 @@ public final class TemporaryDirectories implements Workspace {
                     return;
                 }
             }
-            delete(directory);
+            Folders.delete(directory);
             LOG.info("removed {}, which a killed process had left behind", directory);
         } catch (IOException | UncheckedIOException | OverlappingFileLockException inUse) {
             LOG.debug("leaves {} alone: {}", directory, inUse.toString());
@@ -136,23 +136,12 @@ public final class TemporaryDirectories implements Workspace {
                     Path directory = parent.resolve(ownPrefix + id);
                     FileChannel owner = locks.remove(id);
                     try (owner) {
-                        delete(directory.resolve("data"));
+                        Folders.delete(directory.resolve("data"));
                     }
-                    delete(directory);
+                    Folders.delete(directory);
                     return null;
                 })
                 .subscribeOn(RaftSchedulers.blocking());
-    }
-
-    private static void delete(Path directory) throws IOException {
-        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(each);
-            }
-        }
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.proposal.PeerCalls;
+import io.reactorraft.internal.snapshot.Backups;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.proto.ForwardReply;
@@ -32,6 +33,7 @@ import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -51,6 +53,7 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
     private final NodeContext node;
     private final NodeComponents<C, R> parts;
     private final LocalPart<?, C, R> own;
+    private final Backups backups;
     private final ErrorWatch errors = new ErrorWatch();
 
     public LocalNode(NodeSettings settings, NodeServices services, Machines<C, R> machines, NodeThreads threads) {
@@ -76,6 +79,7 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
         this.node = NodeContext.of(settings, errors.around(services), errors.around(threads), lease, share);
         this.parts = NodeComponents.of(node, machines);
         this.own = LocalPart.ofApplication(parts);
+        this.backups = new Backups(node, parts.applier(), parts.reader());
         errors.tell(node.lifecycle()::fail);
         NodeStop.connect(parts);
     }
@@ -211,6 +215,11 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
         return node.lifecycle()
                 .whileRunning(() -> parts.snapshots().takeCurrent(parts.reader()))
                 .publishOn(node.signals());
+    }
+
+    @Override
+    public Mono<Void> backup(Path file) {
+        return backups.write(file).publishOn(node.signals());
     }
 
     @Override

@@ -14,10 +14,10 @@ import reactor.core.publisher.Mono;
  * How a node starts:
  *
  * <pre>
- *   {@link NodeRecovery}: open the log, bind the port
+ *   {@link NodeRecovery}: open the log and the store of a {@code DiskStateMachine}, bind the port
  *      ▶ {@code FirstStates}: bring each state machine to a known state, or save the state that it begins with
  *      ▶ {@link FirstMembers}: find the group, if this is one of its first members and has never been in it
- *      ▶ {@code SnapshotTaker.recover}: bring the state to the newest snapshot
+ *      ▶ {@code SnapshotTaker.recover}: bring the state to the newest snapshot, or to the store's note
  *      ▶ {@link LoopStart}: begin the loop
  * </pre>
  *
@@ -50,8 +50,8 @@ final class NodeStart<C, R> implements Disposable {
         attached.update(node.services().log().attach(node.groupId()));
         running.add(ticker);
         ticker.begin();
-        return recovery.open()
-                .then(Mono.defer(() -> parts.applier().establishFirstStates(recovery.snapshot())))
+        return recovery.open(parts.applier().restoration().store())
+                .then(Mono.defer(() -> parts.applier().restoration().establishFirstStates(recovery.snapshot())))
                 .then(Mono.defer(() -> recovery.isToFindItsGroup() ? findGroup() : restoreAndBegin()));
     }
 

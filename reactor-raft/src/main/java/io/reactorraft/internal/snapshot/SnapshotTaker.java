@@ -10,8 +10,10 @@ import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.stream.CommitStreams;
 import io.reactorraft.proto.SnapshotMetadata;
@@ -47,6 +49,7 @@ import reactor.core.publisher.Sinks;
  *   <li>when other groups share the log, and this one keeps too many of its files, or the log is near its budget;
  *   <li>when a temporary log has filled its disk;
  *   <li>when a follower needs one, or the latest one cannot be read;
+ *   <li>when a thin snapshot can take the place of a full one ({@link SnapshotKinds});
  *   <li>when somebody asks.
  * </ul>
  *
@@ -61,9 +64,6 @@ public final class SnapshotTaker {
     /** Failures after which the pause is not doubled any more. */
     static final int MOST_DOUBLINGS = 6;
 
-    /** A group may keep so many times of a shared log what it may have of its own since its latest snapshot. */
-    static final int HELD_SNAPSHOTS = 4;
-
     private final NodeContext node;
     private final NodeSettings settings;
     private final NodeServices services;
@@ -74,9 +74,9 @@ public final class SnapshotTaker {
     private volatile String unreadable = "";
     private final SnapshotAlarm alarm;
     private final SharedLog shared;
-    private final LogHolds holds;
+    private final LogCompaction compaction;
+    private final SnapshotKinds kinds;
     private final boolean isTemporary;
-    private final LogTail tail = new LogTail();
     private volatile long tidiedBytes; // of the log, when the latest snapshot that has shortened it was captured
 
     private volatile Last last = new Last(SnapshotMetadata.getDefaultInstance(), 0);
@@ -92,7 +92,7 @@ public final class SnapshotTaker {
      * @param isDecided set by whoever comes first: the mark of the saved snapshot, or {@link #settle}
      */
     private record UnderWay(
-            Sinks.One<SnapshotMeta> told,
+            Sinks.One<SnapshotMetadata> told,
             Sinks.Empty<Void> givenUp,
             AtomicReference<@Nullable Long> progressNanos,
             AtomicBoolean isDecided) {}
@@ -117,7 +117,8 @@ public final class SnapshotTaker {
                         SnapshotTaker.this.unreadable(snapshot);
                     }
                 });
-        this.holds = new LogHolds(transfers, streams, this::affordableHold);
+        this.compaction = new LogCompaction(node, shared, transfers, streams, this::dueBytes);
+        this.kinds = new SnapshotKinds(node, applier.machines().store() != null, transfers);
     }
 
     /** Snapshots on their way to other members, and from them. */
@@ -145,7 +146,7 @@ public final class SnapshotTaker {
         return underWay.get() != null;
     }
 
-    /** Brings the state to this snapshot, before the loop begins. The default instance stands for none. */
+    /** Brings the state to this snapshot or note, before the loop begins. The default instance stands for none. */
     public Mono<Void> recover(SnapshotMetadata snapshot) {
         return snapshot.getIndex() == 0
                 ? Mono.empty()
@@ -154,17 +155,15 @@ public final class SnapshotTaker {
 
     /** Notes the snapshot that the state began with, at the start or because a leader sent it. Apply thread. */
     public void beginsWith(SnapshotMetadata snapshot) {
-        last = new Last(snapshot, applier.view().logBytes());
+        last = Note.isThin(snapshot)
+                ? new Last(services.log().snapshotMark(settings.groupId()), 0) // a note is no snapshot of the log
+                : new Last(snapshot, applier.view().logBytes());
         tidiedBytes = last.logBytes;
     }
 
     /** Takes a snapshot if it is due. After each batch. */
     public void consider() {
-        AppliedView view = applier.view();
-        holds.applied(view.index(), view.logBytes());
-        if (isTemporary) {
-            tail.applied(view.index(), view.logBytes());
-        }
+        compaction.applied(applier.view());
         startIfDue();
     }
 
@@ -190,8 +189,8 @@ public final class SnapshotTaker {
         long bytes = applier.view().logBytes() - before.logBytes;
         long entries = applier.view().index() - before.snapshot.getIndex();
         boolean due = bytes > dueBytes() || (config.snapshotEntries() > 0 && entries >= config.snapshotEntries());
-        if (due && applier.mayCapture() && !isBehindTheMark()) {
-            start(config.snapshotPause());
+        if (due && mayTake()) {
+            start(kinds.isFull() ? config.snapshotPause() : Duration.ZERO); // a thin snapshot costs next to nothing
         }
     }
 
@@ -212,30 +211,36 @@ public final class SnapshotTaker {
         }
     }
 
-    /** Once a tick: takes a snapshot if a follower needs a newer one, an entry was passed over, or the log lacks room. */
+    /** Once a tick: takes a snapshot if a follower needs a newer one, an entry was passed over, or the disk has more than it needs. */
     public void tick(RawNode core) {
-        long latest = last.snapshot.getIndex();
-        boolean isWanted = core.wantsSnapshot() && applier.view().index() > latest;
-        if (isWanted || (applier.view().skippedIndex() > latest && !isBehindTheMark())) {
+        SnapshotMetadata latest = last.snapshot;
+        AppliedView view = applier.view();
+        boolean isWanted = core.wantsSnapshot() && (view.index() > latest.getIndex() || Note.isThin(latest));
+        kinds.tick(core, isWanted, view.index());
+        if (isWanted || (view.skippedIndex() > latest.getIndex() && !isBehindTheMark())) {
             start(settings.config().electionTimeout());
-        } else if (shared.wantsSnapshot(applier.view().index()) && applier.mayCapture() && !isBehindTheMark()) {
+        } else if (shared.wantsSnapshot(view.index()) && mayTake()) {
             start(settings.config().electionTimeout());
-        } else if (keepsOthersFiles() && applier.mayCapture() && !isBehindTheMark()) {
+        } else if (compaction.keepsOthersFiles() && mayTake()) {
             start(settings.config().snapshotPause());
-        } else if (mustMakeRoom() && applier.mayCapture() && !isBehindTheMark()) {
+        } else if ((compaction.mustMakeRoom() || hasNeedlessCopy()) && mayTake()) {
             start(settings.config().electionTimeout());
         } else if (services.log().isFull()) {
             startIfDue(); // no further batch may come
         }
     }
 
-    private boolean mustMakeRoom() {
-        return isTemporary && services.log().isFull();
+    private boolean mayTake() {
+        return applier.mayCapture() && !isBehindTheMark();
     }
 
-    /** Whether this group alone keeps much of a log that it shares. */
-    private boolean keepsOthersFiles() {
-        return services.log().heldBytes(settings.groupId()) / HELD_SNAPSHOTS > dueBytes();
+    /** Whether the latest snapshot is a copy of a store that nobody needs any more. The first members of a group compare theirs. */
+    private boolean hasNeedlessCopy() {
+        SnapshotMetadata latest = last.snapshot;
+        return !kinds.isFull()
+                && latest.getIndex() > 0
+                && !Note.isThin(latest)
+                && applier.view().index() > Genesis.INDEX + 1;
     }
 
     private void start(Duration pause) {
@@ -245,7 +250,7 @@ public final class SnapshotTaker {
         long nanos = least.toNanos() << Math.min(Math.max(alarm.failures() - 1, 0), MOST_DOUBLINGS);
         if (underWay.get() == null && (ended == null || node.nanoTime() - ended >= nanos)) {
             endedNanos = node.nanoTime(); // the latest one may be new enough, and then none is run
-            take(0).subscribe(taken -> {}, failed -> {}); // failures have been logged
+            take(0, kinds.isFull()).subscribe(taken -> {}, failed -> {}); // failures have been logged
         }
     }
 
@@ -257,44 +262,48 @@ public final class SnapshotTaker {
         return reader.read(Consistency.LINEARIZABLE, index -> index)
                 .timeout(patience, Mono.just(0L), node.threads().timers())
                 .onErrorReturn(RaftException.class, 0L)
-                .flatMap(this::take);
+                .doOnNext(index -> kinds.asked())
+                .flatMap(index -> take(index, true))
+                .doOnNext(taken -> kinds.asked()) // a large snapshot may take longer than it is to be kept
+                .map(SnapshotTaker::meta);
     }
 
     /**
      * Takes a snapshot that holds the entry at {@code index}, which is applied. If such a one is being taken, the caller gets that one. If
-     * nothing was applied since the latest one, the caller gets the latest.
+     * nothing was applied since the latest one, the caller gets the latest. A thin snapshot never stands in for a full one.
      */
-    private Mono<SnapshotMeta> take(long index) {
+    private Mono<SnapshotMetadata> take(long index, boolean isFull) {
         return Mono.defer(() -> {
             Last newest = last;
             boolean isThere = newest.snapshot.getSizeBytes() > 0
                     && !newest.snapshot.getSnapshotId().equals(unreadable)
                     && newest.snapshot.getIndex() == applier.view().index()
-                    && newest.snapshot.getIndex() >= index;
+                    && newest.snapshot.getIndex() >= index
+                    && Note.isThin(newest.snapshot) != isFull;
             if (isThere) { // the log before it may not have been deleted yet
-                return tidy(newest).thenReturn(meta(newest.snapshot)).onErrorResume(failed -> {
+                return tidy(newest).thenReturn(newest.snapshot).onErrorResume(failed -> {
                     if (failed instanceof NoSuchFileException) { // somebody has deleted it
                         unreadable = newest.snapshot.getSnapshotId();
-                        return take(index);
+                        return take(index, isFull);
                     }
-                    return Mono.just(meta(newest.snapshot));
+                    return Mono.just(newest.snapshot);
                 });
             }
             UnderWay mine = new UnderWay(Sinks.one(), Sinks.empty(), new AtomicReference<>(), new AtomicBoolean());
             UnderWay others = underWay.compareAndExchange(null, mine);
             if (others == null) {
-                run(mine);
+                run(mine, isFull);
             }
             return (others == null ? mine : others)
                     .told
                     .asMono() // it may have been captured before the caller's write
-                    .flatMap(taken -> taken.index() >= index ? Mono.just(taken) : take(index));
+                    .flatMap(taken -> taken.getIndex() >= index && !(isFull && Note.isThin(taken)) ? Mono.just(taken) : take(index, isFull));
         });
     }
 
-    private void run(UnderWay mine) {
+    private void run(UnderWay mine, boolean isFull) {
         long begun = node.nanoTime();
-        Mono<SnapshotMetadata> saved = capture()
+        Mono<SnapshotMetadata> saved = (isFull ? applier.capture().full() : applier.capture().thin())
                 .switchIfEmpty(Mono.error(() -> new RaftException.Overloaded(
                         "there is no state to take a snapshot of just now",
                         settings.config().electionTimeout())))
@@ -314,7 +323,7 @@ public final class SnapshotTaker {
                             report(snapshot, took);
                             node.record(Metric.SNAPSHOT_SAVE_DURATION, took);
                             ended(mine); // first: those who are told may need a newer one
-                            mine.told.tryEmitValue(meta(snapshot));
+                            mine.told.tryEmitValue(snapshot);
                             if (isTemporary) { // proposals may wait for this snapshot, or for the next one
                                 node.loop().post(core -> startIfDue());
                             }
@@ -323,27 +332,13 @@ public final class SnapshotTaker {
     }
 
     private void report(SnapshotMetadata snapshot, long nanos) {
-        String line = settings.logPrefix() + " took a snapshot at index " + snapshot.getIndex() + ", "
+        String line = settings.logPrefix() + " took a " + (Note.isThin(snapshot) ? "thin " : "") + "snapshot at index " + snapshot.getIndex() + ", "
                 + snapshot.getSizeBytes() + " bytes in " + nanos / 1_000_000 + " ms";
         if (isTemporary) {
             LOG.debug(line); // there may be many in a second
         } else {
             LOG.info(line);
         }
-    }
-
-    /** Empty if there is no state to capture: the applier has halted or applies entries again, or a snapshot replaces the state. */
-    private Mono<ReplicatedState.Captured> capture() {
-        return Mono.create(sink -> applier.betweenBatches(() -> {
-            try {
-                sink.success(applier.capture());
-            } catch (Throwable failed) { // the application failed, and the state is as it was
-                sink.error(failed);
-                if (failed instanceof LinkageError) {
-                    node.lifecycle().fail(failed);
-                }
-            }
-        }));
     }
 
     private void ended(UnderWay which) {
@@ -389,20 +384,8 @@ public final class SnapshotTaker {
     private Mono<Void> tidy(Last newest) {
         return services.snapshots()
                 .marked(newest.snapshot)
-                .flatMap(older -> compact(older, newest))
+                .flatMap(older -> compaction.compact(older, newest.snapshot, newest.logBytes))
                 .doOnSuccess(done -> tidiedBytes = newest.logBytes);
-    }
-
-    private Mono<Void> compact(long older, Last newest) {
-        long keep = newest.snapshot.getIndex() - settings.config().keepEntries();
-        // No start ever falls back on the older snapshot of a temporary log. Beyond its own size, a snapshot is cheaper
-        // to send.
-        long unneeded = isTemporary ? tail.cut(newest.logBytes, newest.snapshot.getSizeBytes()) : older;
-        long needed = keepsOthersFiles() ? newest.snapshot.getIndex() : Math.min(unneeded, keep);
-        long held = holds.compactTo(newest.logBytes);
-        long upTo = mustMakeRoom() ? newest.snapshot.getIndex() : Math.min(needed, held);
-        upTo = shared.compactTo(upTo, newest.snapshot.getIndex());
-        return upTo > 0 ? services.log().compact(settings.groupId(), upTo) : Mono.empty();
     }
 
     /**
@@ -435,11 +418,6 @@ public final class SnapshotTaker {
         which.told.tryEmitError(
                 new RaftException.Overloaded(why, settings.config().electionTimeout()));
         which.givenUp.tryEmitEmpty();
-    }
-
-    /** A temporary log is to stay short. */
-    private long affordableHold() {
-        return isTemporary ? Math.min(dueBytes(), LogHolds.MAX_HELD_BYTES / 2) * 2 : LogHolds.MAX_HELD_BYTES;
     }
 
     private RaftException failed(Throwable failure) {

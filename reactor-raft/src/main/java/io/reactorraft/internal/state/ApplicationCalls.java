@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -104,17 +105,27 @@ public final class ApplicationCalls {
      * any more. Never fails. A release may block, so it goes by way of {@code timers} to a thread that may block.
      */
     public Mono<Void> close(Supplier<? extends RaftException> why, Scheduler timers) {
+        return close(why, release -> {
+            timers.schedule(() -> RaftSchedulers.offTimers().schedule(release));
+        });
+    }
+
+    /** The same, for a caller whose thread may block. */
+    Mono<Void> closeOnThisThread(Supplier<? extends RaftException> why) {
+        return close(why, Runnable::run);
+    }
+
+    private Mono<Void> close(Supplier<? extends RaftException> why, Executor releasing) {
         running.incrementAndGet();
         refusal = why;
-        Runnable release = () -> {
+        releasing.execute(() -> {
             try {
                 closing.tryEmitEmpty();
                 takeUnread().forEach(CapturedFlux::giveUp);
             } finally {
                 leave();
             }
-        };
-        timers.schedule(() -> RaftSchedulers.offTimers().schedule(release));
+        });
         return idle.asMono();
     }
 

@@ -1,14 +1,18 @@
 package io.reactorraft.internal.state;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiFunction;
 import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * What the state machines have captured for one snapshot. A state machine releases its capture when its Flux ends. A snapshot that fails
@@ -30,6 +34,15 @@ final class CapturedStates {
         Flux<ByteBuffer> machines =
                 SnapshotContent.join(ofParts.stream().map(states::watch).toList(), states.watch(ofApplication));
         return sessions.concatWith(machines).doFinally(end -> states.release());
+    }
+
+    /** Has {@code reader} read one state after another, by the name of its part. However that ends, each Flux ends, too. */
+    static Mono<Void> readEach(
+            SortedMap<String, Flux<ByteBuffer>> captured, BiFunction<String, Flux<ByteBuffer>, Mono<Void>> reader) {
+        CapturedStates states = new CapturedStates();
+        List<Mono<Void>> reads = new ArrayList<>();
+        captured.forEach((part, buffers) -> reads.add(reader.apply(part, states.watch(buffers))));
+        return Flux.concat(reads).doFinally(end -> states.release()).then();
     }
 
     private Flux<ByteBuffer> watch(Flux<ByteBuffer> captured) {

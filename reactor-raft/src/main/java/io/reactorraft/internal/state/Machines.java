@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -31,6 +32,7 @@ public final class Machines<C, R> {
         this.own = Machine.of("", own, calls);
         this.application = new PartState(this.own, calls);
         parts.forEach((name, part) -> this.parts.put(name, new PartState(Machine.of(name, part, calls), calls)));
+        this.parts.values().forEach(Machines::refuseStore);
         List<Part> known = this.parts.values().stream()
                 .map(part -> Part.newBuilder()
                         .setName(part.name())
@@ -42,6 +44,13 @@ public final class Machines<C, R> {
                 application.isFirstStateMachine(),
                 known,
                 name -> part(name, 0).wantedVersion());
+    }
+
+    private static void refuseStore(PartState part) {
+        if (part.store() != null) {
+            throw new IllegalArgumentException(part.description() + " is a DiskStateMachine, which only a node's own"
+                    + " state machine can be: pass it to RaftNode.builder(...), or give it a group of its own");
+        }
     }
 
     /** One state machine, and no parts. */
@@ -56,6 +65,11 @@ public final class Machines<C, R> {
 
     public Machine<C, R> own() {
         return own;
+    }
+
+    /** The store of the application's state machine; null unless that is a {@code DiskStateMachine}. */
+    public @Nullable DiskStore store() {
+        return application.store();
     }
 
     /** The application's own state machine, as a part. */
@@ -99,9 +113,12 @@ public final class Machines<C, R> {
     public SortedMap<String, Flux<ByteBuffer>> capture(AppliedView state) {
         SortedMap<String, Flux<ByteBuffer>> captured = new TreeMap<>();
         captured.put("", application.capture(state.rulesVersion()));
-        state.parts()
-                .forEach((name, version) ->
-                        captured.put(name, part(name, version).capture(version)));
+        try {
+            state.parts().forEach((name, version) -> captured.put(name, part(name, version).capture(version)));
+        } catch (RuntimeException | Error failed) {
+            captured.values().forEach(CapturedFlux::release);
+            throw failed;
+        }
         return captured;
     }
 

@@ -1,5 +1,6 @@
 package io.reactorraft.internal.state;
 
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.proto.GroupState;
@@ -24,6 +25,7 @@ public final class PartState {
     private final Machine<?, ?> machine;
     private final ApplicationCalls calls;
     private final int knownVersion;
+    private final @Nullable DiskStore store;
     private final KeptState first;
     private final KeptState afterEmptySnapshot;
     private volatile boolean isUsed; // the state machine was given something
@@ -35,12 +37,18 @@ public final class PartState {
         this.machine = machine;
         this.calls = calls;
         this.knownVersion = Math.max(RuntimeState.FIRST_RULES, machine.state().version());
+        this.store = machine.state() instanceof DiskStateMachine<?, ?> onDisk ? new DiskStore(onDisk, calls) : null;
         this.first = new KeptState(this);
         this.afterEmptySnapshot = new KeptState(this);
     }
 
     public Machine<?, ?> machine() {
         return machine;
+    }
+
+    /** Null unless this is a {@link DiskStateMachine}. Its first state is that of a new store, so no state of it is kept or saved. */
+    public @Nullable DiskStore store() {
+        return store;
     }
 
     /** The state machine, for one call. Throws once the node has stopped. */
@@ -118,13 +126,15 @@ public final class PartState {
 
     /** Keeps the state that the state machine has before anything was applied. */
     void keepFirstState() {
-        first.keep(RuntimeState.FIRST_RULES, 0);
+        if (store == null) {
+            first.keep(RuntimeState.FIRST_RULES, 0);
+        }
     }
 
     /** Brings the state machine back to that state. */
     Mono<Void> restoreFirstState() {
         hasCommands = false;
-        return isUsed && isPresent() ? first.restore(description()) : Mono.empty();
+        return isUsed && isPresent() && store == null ? first.restore(description()) : Mono.empty();
     }
 
     /** Whether the state machine was given anything by this node. */
@@ -188,8 +198,8 @@ public final class PartState {
     }
 
     Flux<ByteBuffer> capture(int version) {
-        return calls.guard(state().snapshot(Math.max(RuntimeState.FIRST_RULES, version)))
-                .map(ReplicatedState::copy);
+        Flux<ByteBuffer> captured = state().snapshot(Math.max(RuntimeState.FIRST_RULES, version));
+        return calls.guard(store == null ? captured : store.guard(captured)).map(ReplicatedState::copy);
     }
 
     /** Replaces the state by what the snapshot has for this part. */
@@ -208,7 +218,7 @@ public final class PartState {
                         StartRefusedException.Kind.DAMAGED,
                         "the snapshot at index " + index + " lacks the state of the state machine: a member"
                                 + " without one took it, after commands. Replace this member"));
-            case FIRST_STATE -> beginAgain(index);
+            case FIRST_STATE -> store == null ? beginAgain(index) : Mono.empty();
             case BYTES -> load(share, snapshot, content);
             case PERHAPS_EMPTY_STATE ->
                 load(share, snapshot, content)
@@ -238,11 +248,18 @@ public final class PartState {
         boolean isNew = !isUsed;
         isUsed = true;
         hasCommands |= share.hadCommands();
-        return afterEmptySnapshot
-                .load(content, isNew, share.rules(), snapshot.getIndex())
+        Mono<Void> loaded = store == null
+                ? afterEmptySnapshot.load(content, isNew, share.rules(), snapshot.getIndex())
+                : fillStore(snapshot, content);
+        return loaded
                 .onErrorMap(
                         error -> share.writer() > knownVersion && !content.hasFailed(),
                         error -> NewerRulesException.unreadable(description(), share.writer(), knownVersion, error));
+    }
+
+    /** The store is new, unless the snapshot is its own note. */
+    private Mono<Void> fillStore(SnapshotMetadata snapshot, SnapshotContent content) {
+        return Note.isThin(snapshot) ? Mono.empty() : state().restore(content.ofStateMachine());
     }
 
     /** Names the state machine in a message. */

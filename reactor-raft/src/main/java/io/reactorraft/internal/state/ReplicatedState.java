@@ -140,6 +140,16 @@ public final class ReplicatedState {
         return index;
     }
 
+    /** Bytes of entries that were applied since the process began, or since the snapshot that it began after. */
+    public long logBytes() {
+        return bytes;
+    }
+
+    /** So many bytes of entries lie between the latest snapshot and the note that this process begins with. */
+    public void countLogBytes(long beforeNote) {
+        bytes += beforeNote;
+    }
+
     /** Counts the entry as applied. */
     public void applied(Entry entry) {
         if (entry.getType() != EntryType.ENTRY_NORMAL) {
@@ -191,7 +201,15 @@ public final class ReplicatedState {
     }
 
     public Captured capture(String groupId) {
-        Flux<ByteBuffer> ofMachine = application.capture(runtime.rulesVersion());
+        return capture(SnapshotMetadata.newBuilder().setGroupId(groupId), application.capture(runtime.rulesVersion()));
+    }
+
+    /** Captures all but the application's state, for a {@link Note}. */
+    public Captured captureNote(String groupId) {
+        return capture(SnapshotMetadata.newBuilder().setGroupId(groupId).setThinFormat(Note.FORMAT), Flux.empty());
+    }
+
+    private Captured capture(SnapshotMetadata.Builder outline, Flux<ByteBuffer> ofMachine) {
         List<Flux<ByteBuffer>> ofParts = captureParts(ofMachine);
         GroupState.Builder group =
                 runtime.capture().setStateVersion(application.stateVersion()).setHadCommands(application.hasCommands());
@@ -206,8 +224,7 @@ public final class ReplicatedState {
         group.clearSessions().setSessionBytes(sessions.getSerializedSize());
         roster.into(group);
         group.addAllTermStarts(terms.all());
-        SnapshotMetadata metadata = SnapshotMetadata.newBuilder()
-                .setGroupId(groupId)
+        SnapshotMetadata metadata = outline
                 .setIndex(index)
                 .setTerm(term)
                 .setConfState(roster.confState())
@@ -288,8 +305,7 @@ public final class ReplicatedState {
     public Mono<Void> restore(SnapshotMetadata snapshot, Flux<ByteBuffer> content, Scheduler applyThread) {
         return Mono.defer(() -> {
                     GroupState group = snapshot.getGroup();
-                    requireKnown(RuntimeState.rulesOf(group));
-                    group.getPartsList().forEach(part -> machines.part(part.getName(), part.getVersion()));
+                    requireKnown(snapshot);
                     SnapshotContent own = SnapshotContent.ofApplication(content, group);
                     return application
                             .restore(snapshot, own)
@@ -300,10 +316,21 @@ public final class ReplicatedState {
                                         return null;
                                     })));
                 })
-                .onErrorMap(
-                        NewerRulesException.class,
-                        tooOld -> new StartRefusedException(
-                                StartRefusedException.Kind.NEWER, String.valueOf(tooOld.getMessage()), tooOld));
+                .onErrorMap(NewerRulesException.class, ReplicatedState::refusal);
+    }
+
+    /** Refuses a snapshot whose rules or parts this program does not know. */
+    public void requireKnown(SnapshotMetadata snapshot) {
+        try {
+            requireKnown(RuntimeState.rulesOf(snapshot.getGroup()));
+            snapshot.getGroup().getPartsList().forEach(part -> machines.part(part.getName(), part.getVersion()));
+        } catch (NewerRulesException tooOld) {
+            throw refusal(tooOld);
+        }
+    }
+
+    private static StartRefusedException refusal(NewerRulesException tooOld) {
+        return new StartRefusedException(StartRefusedException.Kind.NEWER, String.valueOf(tooOld.getMessage()), tooOld);
     }
 
     private Mono<Void> restoreParts(SnapshotMetadata snapshot, Flux<ByteBuffer> content, Scheduler applyThread) {
@@ -329,9 +356,9 @@ public final class ReplicatedState {
         index = snapshot.getIndex();
     }
 
-    /** A group may begin with a snapshot. Any other snapshot without effects is of an earlier release. */
+    /** A group may begin with a snapshot, and a store with a note. Any other snapshot without effects is of an earlier release. */
     private static Effects withoutEffects(SnapshotMetadata snapshot) {
-        return snapshot.getTerm() == Genesis.TERM
+        return snapshot.getTerm() <= Genesis.TERM
                 ? Effects.atTheBeginning(snapshot.getIndex())
                 : new Effects(snapshot.getIndex());
     }

@@ -119,7 +119,7 @@ public final class SnapshotShelf {
         ensureDirectory();
         SnapshotMetadata mark = marks.snapshotMark(metadata.getGroupId());
         long told = metadata.getSizeBytes(); // by another member
-        long expected = told > 0 ? told : mark.getSizeBytes();
+        long expected = told > 0 || isThin(metadata) ? told : mark.getSizeBytes();
         long missing = room.missing(expected);
         if (missing > 0 && isAlone) {
             giveUpOlder(mark, missing);
@@ -251,10 +251,16 @@ public final class SnapshotShelf {
             }
         }
         List<SnapshotMetadata> older = older(mark);
-        for (int i = 1; i < older.size(); i++) {
-            remove(older.get(i));
+        for (int i = 0; i < older.size(); i++) {
+            if (i > 0 || (isThin(mark) && !isThin(older.get(i)))) { // a store has the state, and a copy may be large
+                remove(older.get(i));
+            }
         }
         return older.isEmpty() ? 0 : older.get(0).getIndex();
+    }
+
+    private static boolean isThin(SnapshotMetadata snapshot) {
+        return snapshot.getThinFormat() > 0;
     }
 
     private boolean isOvertaken(SnapshotMetadata each, SnapshotMetadata mark) {

@@ -8,6 +8,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.SnapshotMeta;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -108,6 +109,11 @@ public abstract class WrappedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<SnapshotMeta> snapshot() {
         return node.snapshot();
+    }
+
+    @Override
+    public Mono<Void> backup(Path file) {
+        return node.backup(file);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -212,6 +213,11 @@ public class InjectedNode<C, R> implements RaftNode<C, R> {
     @Override
     public Mono<SnapshotMeta> snapshot() {
         return node.snapshot();
+    }
+
+    @Override
+    public Mono<Void> backup(Path file) {
+        return early.afterFirstGroup(node.backup(file));
     }
 
     @Override

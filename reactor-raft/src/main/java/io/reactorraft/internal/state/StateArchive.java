@@ -1,4 +1,4 @@
-package io.reactorraft.internal.discovery;
+package io.reactorraft.internal.state;
 
 import io.reactorraft.spi.RaftSchedulers;
 import java.io.BufferedOutputStream;
@@ -8,15 +8,21 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
+import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Writes a state in the format that {@code SavedState} reads. One step at a time, on Reactor's threads for blocking work. */
-final class StateArchive {
+public final class StateArchive {
+
+    private static final int BUFFER_BYTES = 64 << 10;
 
     private final Path file;
     private final FileChannel channel;
@@ -27,18 +33,32 @@ final class StateArchive {
     private StateArchive(Path directory, String prefix) throws IOException {
         file = Files.createTempFile(directory, prefix, ".zip");
         channel = FileChannel.open(file, StandardOpenOption.WRITE);
-        zip = new ZipOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
+        zip = new ZipOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES));
+        zip.setLevel(Deflater.BEST_SPEED);
     }
 
     /** Emits the new file once it is durable. A file that is not whole is removed. */
-    static Mono<Path> write(Path directory, String prefix, SortedMap<String, Flux<ByteBuffer>> states) {
+    public static Mono<Path> write(Path directory, String prefix, SortedMap<String, Flux<ByteBuffer>> states) {
+        return write(directory, prefix, Mono.just(states), UnaryOperator.identity());
+    }
+
+    /** Replaces this file by a whole, durable one. The states are captured only if a file can be made. */
+    public static Mono<Void> writeTo(Path file, Mono<SortedMap<String, Flux<ByteBuffer>>> states) {
+        return write(directoryOf(file), file.getFileName() + ".unfinished-", states, written -> file).then();
+    }
+
+    private static Mono<Path> write(
+            Path directory, String prefix, Mono<SortedMap<String, Flux<ByteBuffer>>> states, UnaryOperator<Path> name) {
         return Mono.usingWhen(
                 Mono.fromCallable(() -> new StateArchive(directory, prefix)).subscribeOn(RaftSchedulers.blocking()),
-                archive -> Flux.fromIterable(states.entrySet())
-                        .concatMap(state -> archive.add(state.getKey(), state.getValue()))
-                        .then(step(archive::finish))
+                archive -> states.flatMap(captured -> CapturedStates.readEach(captured, archive::add))
+                        .then(step(() -> archive.finish(name.apply(archive.file))))
                         .thenReturn(archive.file),
                 archive -> step(archive::close));
+    }
+
+    private static Path directoryOf(Path file) {
+        return Objects.requireNonNull(file.toAbsolutePath().getParent(), "a root directory is no file");
     }
 
     private Mono<Void> add(String part, Flux<ByteBuffer> buffers) {
@@ -55,11 +75,14 @@ final class StateArchive {
         zip.write(bytes);
     }
 
-    private void finish() throws IOException {
+    private void finish(Path target) throws IOException {
         zip.finish();
         zip.flush();
         channel.force(true);
+        zip.close();
+        Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
         isWhole = true;
+        Folders.sync(directoryOf(target));
     }
 
     private void close() throws IOException {

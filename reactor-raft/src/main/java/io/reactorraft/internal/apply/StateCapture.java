@@ -1,0 +1,87 @@
+package io.reactorraft.internal.apply;
+
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.Note;
+import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.threads.SerialQueue;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
+
+/**
+ * Captures the state between two batches, for a snapshot or a backup. The store of a {@code DiskStateMachine} is committed first.
+ *
+ * <p>A result is empty if there is no state to capture: the applier has halted or applies entries again, or a snapshot replaces the state.
+ *
+ * <p><b>Threads.</b> Any. Results are signalled on the apply thread.
+ */
+public final class StateCapture {
+    private final NodeContext node;
+    private final ReplicatedState state;
+    private final StoreCommits commits;
+    private final SerialQueue applyThread;
+    private final BooleanSupplier isWhole;
+
+    StateCapture(
+            NodeContext node,
+            ReplicatedState state,
+            StoreCommits commits,
+            SerialQueue applyThread,
+            BooleanSupplier isWhole) {
+        this.node = node;
+        this.state = state;
+        this.commits = commits;
+        this.applyThread = applyThread;
+        this.isWhole = isWhole;
+    }
+
+    /** The whole state. */
+    public Mono<ReplicatedState.Captured> full() {
+        return afterCommit(() -> {
+            state.effects().forgetBefore(node.services().log().view(node.groupId()).firstIndex());
+            commits.hasSnapshot();
+            return state.capture(node.groupId());
+        });
+    }
+
+    /** A snapshot without content. It says that the store has the state up to its index. */
+    public Mono<ReplicatedState.Captured> thin() {
+        return afterCommit(() -> {
+            commits.hasSnapshot();
+            return new ReplicatedState.Captured(
+                    Note.thinSnapshot(Objects.requireNonNull(commits.noted())), Flux.empty(), state.logBytes());
+        });
+    }
+
+    /** What each state machine writes, by the name of its part. */
+    public Mono<SortedMap<String, Flux<ByteBuffer>>> ofMachines() {
+        return afterCommit(() -> state.machines().capture(state.view()));
+    }
+
+    private <T> Mono<T> afterCommit(Supplier<T> capture) {
+        return Mono.create(sink -> applyThread.post(() -> {
+            AtomicBoolean isAwaited = new AtomicBoolean(true); // nobody would release a capture that nobody reads
+            sink.onCancel(() -> isAwaited.set(false));
+            Mono<Void> committed = isWhole.getAsBoolean() ? commits.commit() : Mono.empty();
+            committed.subscribe(nothing -> {}, sink::error, () -> run(() -> isAwaited.get() ? capture.get() : null, sink));
+        }));
+    }
+
+    private <T> void run(Supplier<@Nullable T> capture, MonoSink<T> sink) {
+        try {
+            sink.success(isWhole.getAsBoolean() ? capture.get() : null);
+        } catch (Throwable failed) { // the application failed, and the state is as it was
+            sink.error(failed);
+            if (failed instanceof LinkageError) {
+                node.lifecycle().fail(failed);
+            }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.reactorraft.internal.snapshot;
+
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftException;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.state.StateArchive;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import reactor.core.publisher.Mono;
+
+/**
+ * Writes the state of all state machines to a file ({@code RaftNode.backup}), one backup at a time.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+public final class Backups {
+    private final NodeContext node;
+    private final Applier<?, ?> applier;
+    private final Reader reader;
+    private final AtomicBoolean isUnderWay = new AtomicBoolean();
+
+    public Backups(NodeContext node, Applier<?, ?> applier, Reader reader) {
+        this.node = node;
+        this.applier = applier;
+        this.reader = reader;
+    }
+
+    /** Completes once the file is durable. */
+    public Mono<Void> write(Path file) {
+        return Mono.using(this::takeTurn, turn -> writeCurrent(file), turn -> turn.set(false));
+    }
+
+    private AtomicBoolean takeTurn() {
+        if (isUnderWay.getAndSet(true)) {
+            throw later("this member is writing another backup");
+        }
+        return isUnderWay;
+    }
+
+    private Mono<Void> writeCurrent(Path file) {
+        return reader.read(Consistency.LINEARIZABLE, index -> index)
+                .then(StateArchive.writeTo(
+                        file,
+                        applier.capture()
+                                .ofMachines()
+                                .switchIfEmpty(Mono.error(() -> later("there is no state to back up just now")))));
+    }
+
+    private RaftException later(String why) {
+        return new RaftException.Overloaded(why, node.config().electionTimeout());
+    }
+}

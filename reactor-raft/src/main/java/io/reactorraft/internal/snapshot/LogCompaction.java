@@ -1,0 +1,83 @@
+package io.reactorraft.internal.snapshot;
+
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.stream.CommitStreams;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.LogStore;
+import java.util.function.LongSupplier;
+import reactor.core.publisher.Mono;
+
+/**
+ * Deletes the part of the log that a snapshot replaces, but for what somebody still needs.
+ *
+ * <p><b>Threads.</b> Any.
+ */
+final class LogCompaction {
+    /** A group may keep so many times of a shared log what it may have of its own since its latest snapshot. */
+    static final int HELD_SNAPSHOTS = 4;
+
+    private final NodeContext node;
+    private final LogStore log;
+    private final SharedLog shared;
+    private final LongSupplier dueBytes;
+    private final LogHolds holds;
+    private final boolean isTemporary;
+    private final LogTail tail = new LogTail();
+
+    /** {@code dueBytes}: how much log there may be after the latest snapshot. */
+    LogCompaction(
+            NodeContext node,
+            SharedLog shared,
+            SnapshotTransfers transfers,
+            CommitStreams streams,
+            LongSupplier dueBytes) {
+        this.node = node;
+        this.log = node.services().log();
+        this.shared = shared;
+        this.dueBytes = dueBytes;
+        this.isTemporary = log.isTemporary();
+        this.holds = new LogHolds(transfers, streams, this::affordableHold);
+    }
+
+    /** After each batch. */
+    void applied(AppliedView view) {
+        holds.applied(view.index(), view.logBytes());
+        if (isTemporary) {
+            tail.applied(view.index(), view.logBytes());
+        }
+    }
+
+    /** Whether a temporary log has filled its disk. */
+    boolean mustMakeRoom() {
+        return isTemporary && log.isFull();
+    }
+
+    /** Whether this group alone keeps much of a log that it shares. */
+    boolean keepsOthersFiles() {
+        return log.heldBytes(node.groupId()) / HELD_SNAPSHOTS > dueBytes.getAsLong();
+    }
+
+    /**
+     * Compacts the log after a snapshot was marked.
+     *
+     * @param older the index of the snapshot before it
+     * @param logBytes how much of the log had been applied when the snapshot was captured
+     */
+    Mono<Void> compact(long older, SnapshotMetadata newest, long logBytes) {
+        long keep = newest.getIndex() - node.config().keepEntries();
+        // No start ever falls back on the older snapshot of a temporary log. Beyond its own size, a snapshot is cheaper
+        // to send.
+        long unneeded = isTemporary ? tail.cut(logBytes, newest.getSizeBytes()) : older;
+        long needed = keepsOthersFiles() ? newest.getIndex() : Math.min(unneeded, keep);
+        long held = holds.compactTo(logBytes);
+        long upTo = mustMakeRoom() ? newest.getIndex() : Math.min(needed, held);
+        upTo = shared.compactTo(upTo, newest.getIndex());
+        return upTo > 0 ? log.compact(node.groupId(), upTo) : Mono.empty();
+    }
+
+    /** A temporary log is to stay short. */
+    private long affordableHold() {
+        return isTemporary ? Math.min(dueBytes.getAsLong(), LogHolds.MAX_HELD_BYTES / 2) * 2 : LogHolds.MAX_HELD_BYTES;
+    }
+}
