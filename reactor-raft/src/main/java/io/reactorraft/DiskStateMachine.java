@@ -20,6 +20,8 @@ import reactor.core.publisher.Mono;
  * <p>Such a state machine cannot be a {@linkplain RaftNodeBuilder#part part}, and its node can have neither a {@link Discovery} nor a log
  * without fsync. The test kit's {@code DiskStateMachineContract} checks an implementation.
  *
+ * <p>Codecs, versions and {@link #awaitedIndex} may be asked for while the store is closed.
+ *
  * @param <C> commands
  * @param <R> results
  */
@@ -45,7 +47,7 @@ public interface DiskStateMachine<C, R> extends StateMachine<C, R> {
 
     /**
      * Drops all changes since the last commit, and closes the store. Does nothing if the store is not open. The node first cancels every
-     * Flux of {@link #snapshot}.
+     * Flux of {@link #snapshot}, and any {@link #restore}. If they work on a scheduler of your own, wait here until that work has ended.
      *
      * @throws Exception to end the node, unless the node is stopping anyway
      */

@@ -136,7 +136,10 @@ public final class RaftConfig {
         return values.snapshotEntries;
     }
 
-    /** The pause between two snapshots that nobody asked for. 10 s. A temporary log has none, unless this or the entries are set. */
+    /**
+     * The pause between two snapshots that nobody asked for. 10 s. A temporary log has none, unless this or the entries are set. The
+     * compaction of a {@link DiskStateMachine}'s log copies no state, and does not pause.
+     */
     public Duration snapshotPause() {
         return values.snapshotPause;
     }

@@ -7,8 +7,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -17,7 +20,8 @@ import reactor.core.publisher.Mono;
  * RaftNodeBuilder#found}.
  *
  * <p>The file is a ZIP archive with one entry for each buffer of {@link StateMachine#snapshot}: {@code application/N}, or {@code
- * parts/NAME/N}. The streams signal on a thread that may block.
+ * parts/NAME/N}. A backup has one entry for each state machine instead, such as {@code backup-1/application/buffers}, in which four bytes
+ * of length precede each buffer. The streams signal on a thread that may block.
  */
 public final class SavedState {
 
@@ -36,10 +40,47 @@ public final class SavedState {
     private static Flux<ByteBuffer> buffers(Path file, String folder) {
         return Flux.using(
                         () -> new ZipFile(file.toFile()),
-                        zip -> Flux.fromIterable(entries(zip, folder))
-                                .concatMap(entry -> Mono.fromCallable(() -> bytes(zip, entry)), 0),
+                        zip -> {
+                            ZipEntry all = zip.getEntry("backup-1/" + folder + "buffers");
+                            return all != null
+                                    ? ofBackup(zip, all)
+                                    : Flux.fromIterable(entries(zip, folder))
+                                            .concatMap(entry -> Mono.fromCallable(() -> bytes(zip, entry)), 0);
+                        },
                         SavedState::close)
                 .subscribeOn(RaftSchedulers.blocking());
+    }
+
+    /** Closing the file closes the stream. */
+    private static Flux<ByteBuffer> ofBackup(ZipFile zip, ZipEntry all) {
+        return Flux.generate(() -> new CheckedInputStream(zip.getInputStream(all), new CRC32()), (in, sink) -> {
+            try {
+                ByteBuffer next = next(in);
+                if (next != null) {
+                    sink.next(next);
+                } else if (in.getChecksum().getValue() == all.getCrc()) {
+                    sink.complete();
+                } else {
+                    throw new IOException("its bytes do not match their checksum");
+                }
+            } catch (IOException failed) {
+                sink.error(new IOException(zip.getName() + " cannot be read: " + failed.getMessage(), failed));
+            }
+            return in;
+        });
+    }
+
+    private static @Nullable ByteBuffer next(InputStream in) throws IOException {
+        byte[] head = in.readNBytes(Integer.BYTES);
+        if (head.length == 0) {
+            return null;
+        }
+        int length = head.length == Integer.BYTES ? ByteBuffer.wrap(head).getInt() : -1;
+        byte[] bytes = in.readNBytes(Math.max(length, 0));
+        if (bytes.length != length) {
+            throw new IOException("it ends within a buffer");
+        }
+        return ByteBuffer.wrap(bytes);
     }
 
     private static List<? extends ZipEntry> entries(ZipFile zip, String folder) {

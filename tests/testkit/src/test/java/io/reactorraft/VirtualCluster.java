@@ -9,6 +9,7 @@ import io.reactorraft.proto.HardState;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.Tracing;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class VirtualCluster {
     public final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     public final MemoryNetwork network = new MemoryNetwork(time);
     public final Map<String, MemoryLog> logs = new HashMap<>();
+    public final Map<String, Path> dataDirs = new HashMap<>();
     final Map<String, MemorySnapshots> snapshots = new HashMap<>();
     public final Map<String, RaftNode<String, Long>> nodes = new HashMap<>();
     final Map<String, Journal> machines = new HashMap<>();
@@ -268,7 +270,8 @@ public final class VirtualCluster {
                                 value,
                                 (before, now) -> metric.kind() == Metric.Kind.COUNTER ? before + now : now),
                         tracing,
-                        priorities.getOrDefault(id, 0)),
+                        priorities.getOrDefault(id, 0),
+                        dataDirs.get(id)),
                 program,
                 new VirtualNode.Clockwork(
                         time,

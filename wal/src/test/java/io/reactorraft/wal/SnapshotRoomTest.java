@@ -71,6 +71,22 @@ class SnapshotRoomTest {
         assertThat(file(third)).exists();
     }
 
+    @Test
+    void aThinSnapshotNeedsNoRoomForACopyAndDeletesTheFullOnes() throws IOException {
+        SnapshotMetadata first = save(4, 100_000);
+        mark(first);
+        SnapshotMetadata second = save(5, 200_000);
+        mark(second);
+        capacity.set(usedBytes() + 10_000);
+
+        SnapshotMetadata outline = SnapshotMetadata.newBuilder().setGroupId(GROUP).setIndex(6).setTerm(1).setThinFormat(1).build();
+        SnapshotMetadata thin = Objects.requireNonNull(store.save(outline, Flux.empty()).block(Logs.SOON));
+        log.mark(GROUP, thin).block(Logs.SOON);
+
+        assertThat(store.marked(thin).block(Logs.SOON)).isEqualTo(5);
+        assertThat(SnapshotCheck.all(directory)).extracting(SnapshotCheck::file).containsExactly(file(thin));
+    }
+
     private SnapshotMetadata save(long index, int bytes) {
         SnapshotMetadata metadata = SnapshotMetadata.newBuilder()
                 .setGroupId(GROUP)

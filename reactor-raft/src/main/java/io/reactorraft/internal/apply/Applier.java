@@ -470,10 +470,13 @@ public final class Applier<C, R> {
         return done.asMono();
     }
 
-    /** Applies no further entry and runs no further query, however many wait. Completes once the running call has returned. */
+    /** Applies no further entry and runs no further query, however many wait. Completes once no call runs, and the store is closed. */
     public Mono<Void> cutOff(RaftException why) {
         cutOff = why;
-        return Mono.create(idle -> queue.post(idle::success));
+        return Mono.create(idle -> queue.post(() -> {
+            restoration.store().end();
+            commits.end(false).subscribe(nothing -> {}, idle::error, idle::success);
+        }));
     }
 
     /** Where the apply thread is now, as a stack trace. Any thread. */

@@ -131,17 +131,15 @@ final class StoreCommits {
                     .collectList()
                     .subscribe(
                             content -> applyThread.post(() -> write(open, captured.metadata(), content, commit)),
-                            error -> applyThread.post(() -> fail(partFailed(error), commit)));
+                            error -> applyThread.post(() -> fail(notCaptured(error), commit)));
         } catch (Throwable error) {
-            applyThread.post(() -> fail(partFailed(error), commit));
+            applyThread.post(() -> fail(notCaptured(error), commit));
         }
     }
 
-    private static Throwable partFailed(Throwable error) {
+    private static Throwable notCaptured(Throwable error) {
         return new IllegalStateException(
-                "the store cannot be committed without the state of all parts, and snapshot() of a part has failed: "
-                        + error,
-                error);
+                "the store cannot be committed, because the sessions and parts could not be captured: " + error, error);
     }
 
     private void write(DiskStore open, SnapshotMetadata metadata, List<ByteBuffer> content, Sinks.Empty<Void> commit) {

@@ -6,6 +6,7 @@ import io.reactorraft.internal.directory.Genesis;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.DiskStore;
+import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.state.StoreFolder;
@@ -16,6 +17,7 @@ import io.reactorraft.proto.Part;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.proto.StateSource;
+import io.reactorraft.proto.StoreNote;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -91,7 +93,7 @@ final class FirstSnapshot {
         Mono<Void> prepared = survivor == null ? instance.machines().restoreFirstStates(apply) : Mono.empty();
         return prepared.then(openStore(dataDir))
                 .then(Mono.fromCallable(() ->
-                                new ReplicatedState(instance.machines()).beginGroup(outline(self), this::handClaimsTo))
+                                new ReplicatedState(instance.machines()).beginGroup(outline(self), this::begun))
                         .subscribeOn(apply))
                 .flatMap(captured -> services.snapshots().save(captured.metadata(), captured.content()))
                 .flatMap(saved -> Founding.mark(services.log(), services.snapshots(), saved));
@@ -125,7 +127,11 @@ final class FirstSnapshot {
                 .build();
     }
 
-    private void handClaimsTo(PartState part) {
+    private void begun(PartState part) {
+        DiskStore store = part.store();
+        if (store != null) { // a store is promised a commit before each snapshot, and nobody reads this note
+            store.commit(new Note(StoreNote.getDefaultInstance()).encode());
+        }
         if (inheritance != null) {
             inheritance.handTo(part, Instant.ofEpochMilli(origin.getTimeMillis()));
         }

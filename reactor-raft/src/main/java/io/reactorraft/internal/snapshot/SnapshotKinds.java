@@ -28,6 +28,8 @@ final class SnapshotKinds {
     private final NodeContext node;
     private final boolean hasStore;
     private final SnapshotTransfers transfers;
+    private final SnapshotAttempts full;
+    private final SnapshotAttempts thin;
     private volatile @Nullable Long askedNanos;
     private volatile boolean isNeeded;
     private long neededNanos;
@@ -39,10 +41,24 @@ final class SnapshotKinds {
         this.node = node;
         this.hasStore = hasStore;
         this.transfers = transfers;
+        String logGrows = "takes no snapshots, so its log grows until the disk is full";
+        String noCopy = "takes no full snapshots, so it cannot bring a follower up to date that needs one";
+        this.full = new SnapshotAttempts(node.config(), hasStore ? noCopy : logGrows);
+        this.thin = new SnapshotAttempts(node.config(), logGrows);
     }
 
-    /** Whether the next snapshot is to be a full one. */
-    boolean isFull() {
+    /** Full and thin snapshots fail for different reasons, so each kind has its own pauses and its own alarm. */
+    SnapshotAttempts attempts(boolean isFull) {
+        return isFull ? full : thin;
+    }
+
+    /** Whether the next snapshot that is due is a full one. The log must shrink even if there is no room for a copy of the store. */
+    boolean isNextFull() {
+        return !hasStore || (keepsFull() && !full.hasFailed());
+    }
+
+    /** Whether a full snapshot is of use. */
+    boolean keepsFull() {
         Long asked = askedNanos;
         return !hasStore || isNeeded || (asked != null && node.nanoTime() - asked < FULL_AFTER_REQUEST.toNanos());
     }
@@ -70,6 +86,9 @@ final class SnapshotKinds {
             neededNanos = now;
         } else if (!leads || now - neededNanos > CALM_TIMEOUTS * timeout) {
             isNeeded = false;
+        }
+        if (!keepsFull()) {
+            full.forgetFailures();
         }
     }
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,9 +62,6 @@ import reactor.core.publisher.Sinks;
 public final class SnapshotTaker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
 
-    /** Failures after which the pause is not doubled any more. */
-    static final int MOST_DOUBLINGS = 6;
-
     private final NodeContext node;
     private final NodeSettings settings;
     private final NodeServices services;
@@ -72,7 +70,6 @@ public final class SnapshotTaker {
     private final AtomicReference<@Nullable UnderWay> underWay = new AtomicReference<>();
     private final Disposable.Swap work = Disposables.swap();
     private volatile String unreadable = "";
-    private final SnapshotAlarm alarm;
     private final SharedLog shared;
     private final LogCompaction compaction;
     private final SnapshotKinds kinds;
@@ -80,7 +77,6 @@ public final class SnapshotTaker {
     private volatile long tidiedBytes; // of the log, when the latest snapshot that has shortened it was captured
 
     private volatile Last last = new Last(SnapshotMetadata.getDefaultInstance(), 0);
-    private volatile @Nullable Long endedNanos;
 
     /** The newest snapshot, and how much of the log had been applied by then. */
     private record Last(SnapshotMetadata snapshot, long logBytes) {}
@@ -92,6 +88,7 @@ public final class SnapshotTaker {
      * @param isDecided set by whoever comes first: the mark of the saved snapshot, or {@link #settle}
      */
     private record UnderWay(
+            boolean isFull,
             Sinks.One<SnapshotMetadata> told,
             Sinks.Empty<Void> givenUp,
             AtomicReference<@Nullable Long> progressNanos,
@@ -103,7 +100,6 @@ public final class SnapshotTaker {
         this.services = node.services();
         this.applier = applier;
         this.isTemporary = services.log().isTemporary();
-        this.alarm = new SnapshotAlarm(settings.config().slowApply());
         this.shared = new SharedLog(services.log(), settings.groupId());
         this.transfers = new SnapshotTransfers(
                 settings, services, node::nanoTime, () -> applier.view().logBytes(), new SnapshotTransfers.Report() {
@@ -133,7 +129,12 @@ public final class SnapshotTaker {
 
     private List<Alarm> ownAlarms() {
         UnderWay now = underWay.get();
-        List<Alarm> ofOwn = alarm.alarms(now == null ? null : now.progressNanos.get(), node.nanoTime());
+        List<Alarm> ofOwn = Stream.of(false, true)
+                .flatMap(isFull -> kinds.attempts(isFull)
+                        .alarms(now != null && now.isFull == isFull ? now.progressNanos.get() : null, node.nanoTime())
+                        .stream())
+                .limit(1)
+                .toList();
         if (!ofOwn.isEmpty()) {
             return ofOwn;
         }
@@ -172,7 +173,7 @@ public final class SnapshotTaker {
      * snapshot may be long in coming.
      */
     public long logBound() {
-        if (alarm.failures() > 0 || !settings.config().snapshotPause().isZero()) {
+        if (kinds.attempts(true).hasFailed() || !settings.config().snapshotPause().isZero()) {
             return Long.MAX_VALUE;
         }
         long due = Math.min(dueBytes(), Long.MAX_VALUE / 4);
@@ -190,7 +191,7 @@ public final class SnapshotTaker {
         long entries = applier.view().index() - before.snapshot.getIndex();
         boolean due = bytes > dueBytes() || (config.snapshotEntries() > 0 && entries >= config.snapshotEntries());
         if (due && mayTake()) {
-            start(kinds.isFull() ? config.snapshotPause() : Duration.ZERO); // a thin snapshot costs next to nothing
+            start(kinds.isNextFull() ? config.snapshotPause() : Duration.ZERO); // a thin snapshot costs next to nothing
         }
     }
 
@@ -217,7 +218,9 @@ public final class SnapshotTaker {
         AppliedView view = applier.view();
         boolean isWanted = core.wantsSnapshot() && (view.index() > latest.getIndex() || Note.isThin(latest));
         kinds.tick(core, isWanted, view.index());
-        if (isWanted || (view.skippedIndex() > latest.getIndex() && !isBehindTheMark())) {
+        if (isWanted) {
+            start(settings.config().electionTimeout(), true);
+        } else if (view.skippedIndex() > latest.getIndex() && !isBehindTheMark()) {
             start(settings.config().electionTimeout());
         } else if (shared.wantsSnapshot(view.index()) && mayTake()) {
             start(settings.config().electionTimeout());
@@ -231,26 +234,29 @@ public final class SnapshotTaker {
     }
 
     private boolean mayTake() {
-        return applier.mayCapture() && !isBehindTheMark();
+        return applier.mayCapture() && !isBehindTheMark() && !isBeingFounded();
     }
 
-    /** Whether the latest snapshot is a copy of a store that nobody needs any more. The first members of a group compare theirs. */
-    private boolean hasNeedlessCopy() {
+    /** Members that a group is founded with ask each other for its first entry, which they find by the mark before it. */
+    private boolean isBeingFounded() {
         SnapshotMetadata latest = last.snapshot;
-        return !kinds.isFull()
-                && latest.getIndex() > 0
-                && !Note.isThin(latest)
-                && applier.view().index() > Genesis.INDEX + 1;
+        return latest.getTerm() == Genesis.TERM && applier.view().index() <= latest.getIndex() + 1;
+    }
+
+    /** Whether the latest snapshot is a copy of a store that nobody needs any more. */
+    private boolean hasNeedlessCopy() {
+        return !kinds.keepsFull() && last.snapshot.getIndex() > 0 && !Note.isThin(last.snapshot);
     }
 
     private void start(Duration pause) {
-        Long ended = endedNanos;
-        Duration least =
-                pause.isZero() && alarm.failures() > 0 ? settings.config().heartbeatInterval() : pause;
-        long nanos = least.toNanos() << Math.min(Math.max(alarm.failures() - 1, 0), MOST_DOUBLINGS);
-        if (underWay.get() == null && (ended == null || node.nanoTime() - ended >= nanos)) {
-            endedNanos = node.nanoTime(); // the latest one may be new enough, and then none is run
-            take(0, kinds.isFull()).subscribe(taken -> {}, failed -> {}); // failures have been logged
+        start(pause, kinds.isNextFull());
+    }
+
+    private void start(Duration pause, boolean isFull) {
+        SnapshotAttempts attempts = kinds.attempts(isFull);
+        if (underWay.get() == null && attempts.isRested(pause, node.nanoTime())) {
+            attempts.ended(node.nanoTime()); // the latest one may be new enough, and then none is run
+            take(0, isFull).subscribe(taken -> {}, failed -> {}); // failures have been logged
         }
     }
 
@@ -274,8 +280,9 @@ public final class SnapshotTaker {
      */
     private Mono<SnapshotMetadata> take(long index, boolean isFull) {
         return Mono.defer(() -> {
+            UnderWay next = underWay.get();
             Last newest = last;
-            boolean isThere = newest.snapshot.getSizeBytes() > 0
+            boolean isThere = (next == null || next.isFull == isFull) && newest.snapshot.getSizeBytes() > 0
                     && !newest.snapshot.getSnapshotId().equals(unreadable)
                     && newest.snapshot.getIndex() == applier.view().index()
                     && newest.snapshot.getIndex() >= index
@@ -289,21 +296,23 @@ public final class SnapshotTaker {
                     return Mono.just(newest.snapshot);
                 });
             }
-            UnderWay mine = new UnderWay(Sinks.one(), Sinks.empty(), new AtomicReference<>(), new AtomicBoolean());
+            UnderWay mine = new UnderWay(isFull, Sinks.one(), Sinks.empty(), new AtomicReference<>(), new AtomicBoolean());
             UnderWay others = underWay.compareAndExchange(null, mine);
             if (others == null) {
-                run(mine, isFull);
+                run(mine);
             }
             return (others == null ? mine : others)
                     .told
                     .asMono() // it may have been captured before the caller's write
+                    .onErrorResume(failed -> isFull && others != null && !others.isFull && !others.equals(underWay.get()), failed -> take(index, true))
                     .flatMap(taken -> taken.getIndex() >= index && !(isFull && Note.isThin(taken)) ? Mono.just(taken) : take(index, isFull));
         });
     }
 
-    private void run(UnderWay mine, boolean isFull) {
+    private void run(UnderWay mine) {
         long begun = node.nanoTime();
-        Mono<SnapshotMetadata> saved = (isFull ? applier.capture().full() : applier.capture().thin())
+        Mono<SnapshotMetadata> saved = (mine.isFull ? applier.capture().full() : applier.capture().thin())
+                .filter(captured -> mine.isFull || !kinds.isNextFull()) // somebody has just got the latest, full one
                 .switchIfEmpty(Mono.error(() -> new RaftException.Overloaded(
                         "there is no state to take a snapshot of just now",
                         settings.config().electionTimeout())))
@@ -318,7 +327,7 @@ public final class SnapshotTaker {
                 })
                 .subscribe(
                         snapshot -> {
-                            alarm.taken();
+                            kinds.attempts(mine.isFull).forgetFailures();
                             long took = node.nanoTime() - begun;
                             report(snapshot, took);
                             node.record(Metric.SNAPSHOT_SAVE_DURATION, took);
@@ -328,7 +337,11 @@ public final class SnapshotTaker {
                                 node.loop().post(core -> startIfDue());
                             }
                         },
-                        failure -> mine.told.tryEmitError(failed(failure))));
+                        failure -> {
+                            RaftException why = failed(mine, failure);
+                            ended(mine);
+                            mine.told.tryEmitError(why);
+                        }));
     }
 
     private void report(SnapshotMetadata snapshot, long nanos) {
@@ -343,7 +356,7 @@ public final class SnapshotTaker {
 
     private void ended(UnderWay which) {
         if (underWay.compareAndSet(which, null)) {
-            endedNanos = node.nanoTime();
+            kinds.attempts(which.isFull).ended(node.nanoTime());
         }
     }
 
@@ -420,12 +433,12 @@ public final class SnapshotTaker {
         which.givenUp.tryEmitEmpty();
     }
 
-    private RaftException failed(Throwable failure) {
+    private RaftException failed(UnderWay which, Throwable failure) {
         if (failure instanceof RaftException.Overloaded noState) { // there is no state just now, which is no failure
             LOG.debug("{} takes no snapshot: {}", settings.logPrefix(), noState.getMessage());
             return noState;
         }
-        alarm.failed(failure);
+        kinds.attempts(which.isFull).failed(failure);
         node.record(Metric.SNAPSHOT_SAVE_FAILURES, 1);
         LOG.warn("{} took no snapshot, and tries again later: {}", settings.logPrefix(), failure.toString());
         LOG.debug("why", failure);

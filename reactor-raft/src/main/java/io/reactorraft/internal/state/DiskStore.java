@@ -15,8 +15,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * The store of a {@link DiskStateMachine}, open or closed. Nothing reads a snapshot of it when it is closed: a native store would crash the
- * process.
+ * The store of a {@link DiskStateMachine}, open or closed. The store is closed only after every Flux of a snapshot was cancelled, and
+ * every request to such a Flux has returned. Otherwise a native store would crash the process.
  *
  * <p><b>Threads.</b> The apply thread.
  */
@@ -84,7 +84,7 @@ public final class DiskStore {
 
     /** The same Flux of a snapshot, which fails when the store is closed. */
     Flux<ByteBuffer> guard(Flux<ByteBuffer> snapshot) {
-        return Objects.requireNonNull(snapshotReads, "the store is closed").guard(snapshot);
+        return Objects.requireNonNull(snapshotReads, "the store is closed").guard(new CancelBetweenReads(snapshot));
     }
 
     /** Closes the store, if it is open, once no snapshot of it is read any more. Also after the stop. Signals on the apply thread. */

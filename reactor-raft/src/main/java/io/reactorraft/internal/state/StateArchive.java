@@ -12,10 +12,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.function.UnaryOperator;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -39,20 +39,22 @@ public final class StateArchive {
 
     /** Emits the new file once it is durable. A file that is not whole is removed. */
     public static Mono<Path> write(Path directory, String prefix, SortedMap<String, Flux<ByteBuffer>> states) {
-        return write(directory, prefix, Mono.just(states), UnaryOperator.identity());
+        return write(directory, prefix, Mono.just(states), null);
     }
 
-    /** Replaces this file by a whole, durable one. The states are captured only if a file can be made. */
+    /** Replaces this file by a whole, durable backup. The states are captured only if a file can be made. */
     public static Mono<Void> writeTo(Path file, Mono<SortedMap<String, Flux<ByteBuffer>>> states) {
-        return write(directoryOf(file), file.getFileName() + ".unfinished-", states, written -> file).then();
+        return write(directoryOf(file), file.getFileName() + ".unfinished-", states, file).then();
     }
 
     private static Mono<Path> write(
-            Path directory, String prefix, Mono<SortedMap<String, Flux<ByteBuffer>>> states, UnaryOperator<Path> name) {
+            Path directory, String prefix, Mono<SortedMap<String, Flux<ByteBuffer>>> states, @Nullable Path backup) {
         return Mono.usingWhen(
-                Mono.fromCallable(() -> new StateArchive(directory, prefix)).subscribeOn(RaftSchedulers.blocking()),
-                archive -> states.flatMap(captured -> CapturedStates.readEach(captured, archive::add))
-                        .then(step(() -> archive.finish(name.apply(archive.file))))
+                Mono.fromCallable(() -> new StateArchive(directory, prefix))
+                        .subscribeOn(RaftSchedulers.blocking())
+                        .doOnDiscard(StateArchive.class, unused -> step(unused::close).onErrorComplete().subscribe()),
+                archive -> states.flatMap(captured -> CapturedStates.readEach(captured, backup == null ? archive::add : archive::addAsOne))
+                        .then(step(() -> archive.finish(backup == null ? archive.file : backup)))
                         .thenReturn(archive.file),
                 archive -> step(archive::close));
     }
@@ -69,9 +71,26 @@ public final class StateArchive {
     }
 
     private void put(String name, ByteBuffer buffer) throws IOException {
+        zip.putNextEntry(new ZipEntry(name));
+        put(buffer);
+    }
+
+    /** Whoever writes or reads an archive keeps all its entries in memory, and a store may emit millions of buffers. */
+    private Mono<Void> addAsOne(String part, Flux<ByteBuffer> buffers) {
+        String name = "backup-1/" + (part.isEmpty() ? "application/" : "parts/" + part + "/") + "buffers";
+        return step(() -> zip.putNextEntry(new ZipEntry(name)))
+                .thenMany(buffers.concatMap(buffer -> step(() -> putWithLength(buffer))))
+                .then();
+    }
+
+    private void putWithLength(ByteBuffer buffer) throws IOException {
+        put(ByteBuffer.allocate(Integer.BYTES).putInt(0, buffer.remaining()));
+        put(buffer);
+    }
+
+    private void put(ByteBuffer buffer) throws IOException {
         byte[] bytes = new byte[buffer.remaining()];
         buffer.get(bytes);
-        zip.putNextEntry(new ZipEntry(name));
         zip.write(bytes);
     }
 

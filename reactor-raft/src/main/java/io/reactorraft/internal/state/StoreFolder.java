@@ -2,6 +2,7 @@ package io.reactorraft.internal.state;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -11,6 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory of a {@code DiskStateMachine}.
@@ -26,6 +29,8 @@ import java.util.stream.Stream;
  * <p><b>Threads.</b> One at a time. The methods block.
  */
 public final class StoreFolder {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreFolder.class);
+
     /** Ids that are the same name on every file system. Other ids are hashed, which makes a longer name than these. */
     private static final Pattern PLAIN_ID = Pattern.compile("[a-z0-9][a-z0-9_-]{0,63}");
 
@@ -83,7 +88,11 @@ public final class StoreFolder {
     public void delete() throws IOException {
         if (Files.exists(path)) {
             empty();
-            Files.delete(path);
+            try {
+                Files.delete(path);
+            } catch (FileSystemException mounted) {
+                LOG.info("{} is empty, and stays: {}", path, mounted.toString());
+            }
             Files.delete(unfinished);
             Folders.sync(stores);
         }

@@ -1,0 +1,113 @@
+package io.reactorraft.ondisk;
+
+import io.reactorraft.ClusterSteps;
+import io.reactorraft.Codec;
+import io.reactorraft.RaftConfig;
+import io.reactorraft.RaftNode;
+import io.reactorraft.Role;
+import io.reactorraft.StateMachine;
+import io.reactorraft.Told;
+import io.reactorraft.VirtualCluster;
+import io.reactorraft.internal.proposal.KnownRules;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.proto.Standing;
+import io.reactorraft.proto.StateMachineKind;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** A {@link VirtualCluster} whose nodes have a {@link JournalOnDisk}, each in a real directory. */
+final class NodesOnDisk {
+    /** A snapshot is due after some twenty commands. */
+    static final RaftConfig SHORT_LOG =
+            RaftConfig.defaults().withSnapshotLogBytes(1_000).withKeepEntries(0);
+
+    final VirtualCluster cluster;
+    final List<String> ids;
+    private final Path root;
+    private final Map<String, JournalOnDisk> stores = new HashMap<>();
+
+    NodesOnDisk(Path root, int size, RaftConfig config) {
+        this.root = root;
+        this.cluster = new VirtualCluster(73, size).config(config);
+        this.ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
+        Standing standing = Standing.newBuilder()
+                .setRole(Role.FOLLOWER.name())
+                .setRuntimeVersion(KnownRules.LATEST)
+                .setStateMachine(StateMachineKind.STATE_MACHINE_PRESENT)
+                .build();
+        ids.forEach(id -> cluster.network.says(id, standing));
+        ids.forEach(id -> cluster.dataDirs.put(id, root.resolve(id)));
+    }
+
+    NodesOnDisk started() {
+        ids.forEach(this::start);
+        cluster.leader();
+        pass(1);
+        return this;
+    }
+
+    Told<Void> start(String id) {
+        return start(id, Map.of());
+    }
+
+    Told<Void> start(String id, Map<String, StateMachine<?, ?>> parts) {
+        JournalOnDisk store = new JournalOnDisk(id);
+        stores.put(id, store);
+        RaftNode<String, Long> node = cluster.create(id, new Machines<>(store, parts));
+        cluster.nodes.put(id, node);
+        return Told.of(node.start()).after(cluster);
+    }
+
+    /** Gives the node the directory of a group that begins with this command in its journal. */
+    void found(String id, String command) {
+        Mono<Void> written = RaftNode.builder(id, new JournalOnDisk(id))
+                .members(ids.stream().map(cluster::member).toList())
+                .dataDir(root.resolve(id))
+                .logStore(cluster.log(id))
+                .snapshotStore(cluster.snapshots(id))
+                .found(Flux.just(Codec.utf8().encode(command)));
+        Told.of(written.thenReturn(true)).after(cluster).value();
+    }
+
+    void kill(String id) {
+        store(id).isKilled = true;
+        cluster.kill(id);
+    }
+
+    void stop(String id) {
+        ClusterSteps.stop(cluster, id);
+    }
+
+    /** Writes "w" with each of these numbers at the leader. */
+    List<String> write(int from, int to) {
+        return ClusterSteps.write(cluster, cluster.leader(), from, to);
+    }
+
+    void pass(int seconds) {
+        cluster.pass(Duration.ofSeconds(seconds));
+    }
+
+    JournalOnDisk store(String id) {
+        return Objects.requireNonNull(stores.get(id));
+    }
+
+    Path folder(String id) {
+        return root.resolve(id).resolve("stores/default");
+    }
+
+    SnapshotMetadata mark(String id) {
+        return cluster.log(id).snapshotMark("default");
+    }
+
+    boolean hasThinMark(String id) {
+        return mark(id).getThinFormat() > 0;
+    }
+}
