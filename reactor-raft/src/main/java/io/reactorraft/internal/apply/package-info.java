@@ -1,6 +1,6 @@
 /**
  * Applies committed entries in order, and answers the proposals and reads that wait for them. It also halts at a failed command,
- * skips it, and restores snapshots.
+ * skips it, restores snapshots, and commits the store of a {@code DiskStateMachine}.
  *
  * <p><b>Threads.</b> The apply thread. The loop hands it work.
  *

@@ -1,5 +1,6 @@
 /**
- * The replicated state: the application's state machine and the other parts, and what a snapshot holds of each.
+ * The replicated state: the application's state machine and the other parts, and what a snapshot holds of each. Also the
+ * store of a {@code DiskStateMachine}, with its note and its directory.
  *
  * <p><b>Threads.</b> The apply thread.
  *
