@@ -127,8 +127,7 @@ final class LocalHost implements RaftHost {
     @Override
     public Mono<Void> reuse(String groupId) {
         // A deletion that broke off may have left snapshots, or a store.
-        Mono<Void> leftovers =
-                Mono.defer(() -> log.groups().contains(groupId) ? Mono.empty() : deleteState(groupId));
+        Mono<Void> leftovers = Mono.defer(() -> log.groups().contains(groupId) ? Mono.empty() : deleteState(groupId));
         Mono<Void> reuse = open().then(leftovers).then(Mono.defer(() -> log.reuse(groupId)));
         return nodes.withoutNode(groupId, "reuse its id", reuse).publishOn(RaftSchedulers.blocking());
     }

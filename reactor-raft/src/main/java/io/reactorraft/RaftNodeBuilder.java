@@ -418,7 +418,11 @@ public final class RaftNodeBuilder<C, R> {
         if (discovery == null) {
             InstanceSettings alone = InstanceSettings.standalone(cluster, groupId, tags, config);
             return RenewingNode.create(
-                    alone, InstanceServices.inMemory(stateMachine, dataDir, metrics, tracing), stateMachine, parts, signals);
+                    alone,
+                    InstanceServices.inMemory(stateMachine, dataDir, metrics, tracing),
+                    stateMachine,
+                    parts,
+                    signals);
         }
         InstanceSettings settings = new InstanceSettings(
                 cluster,

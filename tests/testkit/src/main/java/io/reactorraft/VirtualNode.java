@@ -159,8 +159,9 @@ public final class VirtualNode {
         Path dataDir = special.dataDir();
         refusePartsOnDisk(machines);
         if (dataDir == null && machines.own().state() instanceof DiskStateMachine) {
-            throw new IllegalArgumentException("a DiskStateMachine needs a real directory for its store: make its node with"
-                    + " VirtualNode.createIn(...), or with a SimulatedHost");
+            throw new IllegalArgumentException(
+                    "a DiskStateMachine needs a real directory for its store: make its node with"
+                            + " VirtualNode.createIn(...), or with a SimulatedHost");
         }
         return new LocalNode<>(
                 new NodeSettings(

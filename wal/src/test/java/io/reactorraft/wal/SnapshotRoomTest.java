@@ -79,8 +79,14 @@ class SnapshotRoomTest {
         mark(second);
         capacity.set(usedBytes() + 10_000);
 
-        SnapshotMetadata outline = SnapshotMetadata.newBuilder().setGroupId(GROUP).setIndex(6).setTerm(1).setThinFormat(1).build();
-        SnapshotMetadata thin = Objects.requireNonNull(store.save(outline, Flux.empty()).block(Logs.SOON));
+        SnapshotMetadata outline = SnapshotMetadata.newBuilder()
+                .setGroupId(GROUP)
+                .setIndex(6)
+                .setTerm(1)
+                .setThinFormat(1)
+                .build();
+        SnapshotMetadata thin =
+                Objects.requireNonNull(store.save(outline, Flux.empty()).block(Logs.SOON));
         log.mark(GROUP, thin).block(Logs.SOON);
 
         assertThat(store.marked(thin).block(Logs.SOON)).isEqualTo(5);

@@ -57,7 +57,8 @@ record NoteCheck(LogStore log, String groupId, Path directory) {
             throw refusal(Kind.FOREIGN, "was made with another data directory" + advice);
         }
         if (!note.snapshot().getGroupId().equals(groupId)) {
-            throw refusal(Kind.FOREIGN, "belongs to the group '" + note.snapshot().getGroupId() + "'" + advice);
+            throw refusal(
+                    Kind.FOREIGN, "belongs to the group '" + note.snapshot().getGroupId() + "'" + advice);
         }
     }
 

@@ -45,7 +45,8 @@ public final class StateCapture {
     /** The whole state. */
     public Mono<ReplicatedState.Captured> full() {
         return afterCommit(() -> {
-            state.effects().forgetBefore(node.services().log().view(node.groupId()).firstIndex());
+            state.effects()
+                    .forgetBefore(node.services().log().view(node.groupId()).firstIndex());
             commits.hasSnapshot();
             return state.capture(node.groupId());
         });
@@ -70,7 +71,8 @@ public final class StateCapture {
             AtomicBoolean isAwaited = new AtomicBoolean(true); // nobody would release a capture that nobody reads
             sink.onCancel(() -> isAwaited.set(false));
             Mono<Void> committed = isWhole.getAsBoolean() ? commits.commit() : Mono.empty();
-            committed.subscribe(nothing -> {}, sink::error, () -> run(() -> isAwaited.get() ? capture.get() : null, sink));
+            committed.subscribe(
+                    nothing -> {}, sink::error, () -> run(() -> isAwaited.get() ? capture.get() : null, sink));
         }));
     }
 

@@ -124,7 +124,8 @@ final class StoreCommits {
 
     private void begin(DiskStore open, Sinks.Empty<Void> commit) {
         try {
-            state.effects().forgetBefore(node.services().log().view(node.groupId()).firstIndex());
+            state.effects()
+                    .forgetBefore(node.services().log().view(node.groupId()).firstIndex());
             ReplicatedState.Captured captured = state.captureNote(node.groupId());
             captured.content()
                     .timeout(node.config().slowApply(), node.threads().timers())
@@ -176,7 +177,8 @@ final class StoreCommits {
     }
 
     private Mono<Void> orWarn(Mono<Void> step) {
-        return step.doOnError(error -> LOG.warn("{} stops, and {}", node.settings().logPrefix(), error.getMessage()))
+        return step.doOnError(
+                        error -> LOG.warn("{} stops, and {}", node.settings().logPrefix(), error.getMessage()))
                 .onErrorComplete();
     }
 }

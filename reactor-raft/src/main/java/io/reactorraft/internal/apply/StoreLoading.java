@@ -69,7 +69,8 @@ public final class StoreLoading {
 
     /** The log before the note counts towards the next snapshot, or a node that restarts often would never compact its log. */
     private void beginWith(Note note) {
-        if (note.snapshot().getIndex() > node.services().log().snapshotMark(node.groupId()).getIndex()) {
+        if (note.snapshot().getIndex()
+                > node.services().log().snapshotMark(node.groupId()).getIndex()) {
             state.countLogBytes(note.body().getLogBytes());
         }
         toLoad = note;
@@ -92,7 +93,10 @@ public final class StoreLoading {
                 .snapshots()
                 .latest(node.groupId())
                 .doOnNext(check::requireFull)
-                .switchIfEmpty(store == null ? Mono.empty() : fillNew(store, Mono.empty()).then(Mono.empty()));
+                .switchIfEmpty(
+                        store == null
+                                ? Mono.empty()
+                                : fillNew(store, Mono.empty()).then(Mono.empty()));
     }
 
     /** The content of a snapshot, or of the note that is about to be loaded. */

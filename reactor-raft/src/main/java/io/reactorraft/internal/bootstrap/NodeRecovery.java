@@ -172,8 +172,7 @@ public final class NodeRecovery {
 
     /** What was committed by the end of the last run, as far as the disk knows. */
     public long committed() {
-        return hardState()
-                .getCommit();
+        return hardState().getCommit();
     }
 
     /** The newest snapshot, or the note of the store; the default instance if there is none. */
@@ -247,7 +246,9 @@ public final class NodeRecovery {
     private HardState hardState() {
         HardState state = services.log().hardState(settings.groupId());
         long implied = Math.max(services.log().snapshotMark(settings.groupId()).getIndex(), snapshot.getIndex());
-        return implied > state.getCommit() ? state.toBuilder().setCommit(implied).build() : state;
+        return implied > state.getCommit()
+                ? state.toBuilder().setCommit(implied).build()
+                : state;
     }
 
     /** The latest terms up to the end of the log: those of the snapshot, and those that began after it. */
@@ -291,11 +292,7 @@ public final class NodeRecovery {
                 .build();
         try {
             return new RawNode(
-                    core,
-                    services.log().view(group),
-                    hardState(),
-                    snapshot.getConfState(),
-                    snapshot.getIndex());
+                    core, services.log().view(group), hardState(), snapshot.getConfState(), snapshot.getIndex());
         } catch (IllegalArgumentException contradictory) {
             throw new StartRefusedException(
                     StartRefusedException.Kind.DAMAGED,

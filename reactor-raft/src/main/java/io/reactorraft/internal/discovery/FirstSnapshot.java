@@ -92,8 +92,8 @@ final class FirstSnapshot {
         Scheduler apply = instance.threads().apply();
         Mono<Void> prepared = survivor == null ? instance.machines().restoreFirstStates(apply) : Mono.empty();
         return prepared.then(openStore(dataDir))
-                .then(Mono.fromCallable(() ->
-                                new ReplicatedState(instance.machines()).beginGroup(outline(self), this::begun))
+                .then(Mono.fromCallable(
+                                () -> new ReplicatedState(instance.machines()).beginGroup(outline(self), this::begun))
                         .subscribeOn(apply))
                 .flatMap(captured -> services.snapshots().save(captured.metadata(), captured.content()))
                 .flatMap(saved -> Founding.mark(services.log(), services.snapshots(), saved));

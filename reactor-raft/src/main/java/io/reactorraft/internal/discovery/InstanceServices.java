@@ -30,7 +30,8 @@ public record InstanceServices(
     }
 
     /** Services without a port. Their only files are those of a {@code DiskStateMachine}, in a temporary directory below {@code parent}. */
-    public static InstanceServices inMemory(StateMachine<?, ?> own, @Nullable Path parent, RaftMetrics metrics, Tracing tracing) {
+    public static InstanceServices inMemory(
+            StateMachine<?, ?> own, @Nullable Path parent, RaftMetrics metrics, Tracing tracing) {
         return new InstanceServices(
                 id -> new NoTransport(),
                 id -> new MemoryLog(),

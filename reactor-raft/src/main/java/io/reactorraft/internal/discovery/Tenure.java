@@ -151,7 +151,8 @@ final class Tenure<C, R> {
                     ? taken.first()
                     : new FirstSnapshot(
                             instance, records.machines().held(), note(), ((Search.Bootstrap) decision).others(), null);
-            prepared = first.write(opened.services(), opened.settings(List.of()).dataDir(), opened.self()).doOnSuccess(done -> bootstrapped(first.origin()));
+            prepared = first.write(opened.services(), opened.settings(List.of()).dataDir(), opened.self())
+                    .doOnSuccess(done -> bootstrapped(first.origin()));
             seeds = List.of();
         }
         return prepared.publishOn(instance.control()).then(Mono.defer(() -> {

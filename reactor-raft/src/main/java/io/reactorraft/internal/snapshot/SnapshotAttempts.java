@@ -59,7 +59,8 @@ final class SnapshotAttempts {
 
     /** {@code progressNanos}: when the snapshot under way got further; null: none is being saved. */
     synchronized List<Alarm> alarms(@Nullable Long progressNanos, long nowNanos) {
-        if (progressNanos != null && nowNanos - progressNanos > config.slowApply().toNanos()) {
+        if (progressNanos != null
+                && nowNanos - progressNanos > config.slowApply().toNanos()) {
             return List.of(alarm("the one under way has stood still for more than " + config.slowApply()
                     + ": see whether the Flux of snapshot() blocks or never completes, and whether the disk answers"));
         }

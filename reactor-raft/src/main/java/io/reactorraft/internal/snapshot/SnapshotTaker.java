@@ -130,7 +130,8 @@ public final class SnapshotTaker {
     private List<Alarm> ownAlarms() {
         UnderWay now = underWay.get();
         List<Alarm> ofOwn = Stream.of(false, true)
-                .flatMap(isFull -> kinds.attempts(isFull)
+                .flatMap(isFull -> kinds
+                        .attempts(isFull)
                         .alarms(now != null && now.isFull == isFull ? now.progressNanos.get() : null, node.nanoTime())
                         .stream())
                 .limit(1)
@@ -173,7 +174,8 @@ public final class SnapshotTaker {
      * snapshot may be long in coming.
      */
     public long logBound() {
-        if (kinds.attempts(true).hasFailed() || !settings.config().snapshotPause().isZero()) {
+        if (kinds.attempts(true).hasFailed()
+                || !settings.config().snapshotPause().isZero()) {
             return Long.MAX_VALUE;
         }
         long due = Math.min(dueBytes(), Long.MAX_VALUE / 4);
@@ -282,7 +284,8 @@ public final class SnapshotTaker {
         return Mono.defer(() -> {
             UnderWay next = underWay.get();
             Last newest = last;
-            boolean isThere = (next == null || next.isFull == isFull) && newest.snapshot.getSizeBytes() > 0
+            boolean isThere = (next == null || next.isFull == isFull)
+                    && newest.snapshot.getSizeBytes() > 0
                     && !newest.snapshot.getSnapshotId().equals(unreadable)
                     && newest.snapshot.getIndex() == applier.view().index()
                     && newest.snapshot.getIndex() >= index
@@ -296,7 +299,8 @@ public final class SnapshotTaker {
                     return Mono.just(newest.snapshot);
                 });
             }
-            UnderWay mine = new UnderWay(isFull, Sinks.one(), Sinks.empty(), new AtomicReference<>(), new AtomicBoolean());
+            UnderWay mine =
+                    new UnderWay(isFull, Sinks.one(), Sinks.empty(), new AtomicReference<>(), new AtomicBoolean());
             UnderWay others = underWay.compareAndExchange(null, mine);
             if (others == null) {
                 run(mine);
@@ -304,14 +308,20 @@ public final class SnapshotTaker {
             return (others == null ? mine : others)
                     .told
                     .asMono() // it may have been captured before the caller's write
-                    .onErrorResume(failed -> isFull && others != null && !others.isFull && !others.equals(underWay.get()), failed -> take(index, true))
-                    .flatMap(taken -> taken.getIndex() >= index && !(isFull && Note.isThin(taken)) ? Mono.just(taken) : take(index, isFull));
+                    .onErrorResume(
+                            failed -> isFull && others != null && !others.isFull && !others.equals(underWay.get()),
+                            failed -> take(index, true))
+                    .flatMap(taken -> taken.getIndex() >= index && !(isFull && Note.isThin(taken))
+                            ? Mono.just(taken)
+                            : take(index, isFull));
         });
     }
 
     private void run(UnderWay mine) {
         long begun = node.nanoTime();
-        Mono<SnapshotMetadata> saved = (mine.isFull ? applier.capture().full() : applier.capture().thin())
+        Mono<SnapshotMetadata> saved = (mine.isFull
+                        ? applier.capture().full()
+                        : applier.capture().thin())
                 .filter(captured -> mine.isFull || !kinds.isNextFull()) // somebody has just got the latest, full one
                 .switchIfEmpty(Mono.error(() -> new RaftException.Overloaded(
                         "there is no state to take a snapshot of just now",
@@ -345,8 +355,8 @@ public final class SnapshotTaker {
     }
 
     private void report(SnapshotMetadata snapshot, long nanos) {
-        String line = settings.logPrefix() + " took a " + (Note.isThin(snapshot) ? "thin " : "") + "snapshot at index " + snapshot.getIndex() + ", "
-                + snapshot.getSizeBytes() + " bytes in " + nanos / 1_000_000 + " ms";
+        String line = settings.logPrefix() + " took a " + (Note.isThin(snapshot) ? "thin " : "") + "snapshot at index "
+                + snapshot.getIndex() + ", " + snapshot.getSizeBytes() + " bytes in " + nanos / 1_000_000 + " ms";
         if (isTemporary) {
             LOG.debug(line); // there may be many in a second
         } else {

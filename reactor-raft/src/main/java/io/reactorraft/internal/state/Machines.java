@@ -114,7 +114,9 @@ public final class Machines<C, R> {
         SortedMap<String, Flux<ByteBuffer>> captured = new TreeMap<>();
         captured.put("", application.capture(state.rulesVersion()));
         try {
-            state.parts().forEach((name, version) -> captured.put(name, part(name, version).capture(version)));
+            state.parts()
+                    .forEach((name, version) ->
+                            captured.put(name, part(name, version).capture(version)));
         } catch (RuntimeException | Error failed) {
             captured.values().forEach(CapturedFlux::release);
             throw failed;

@@ -251,10 +251,9 @@ public final class PartState {
         Mono<Void> loaded = store == null
                 ? afterEmptySnapshot.load(content, isNew, share.rules(), snapshot.getIndex())
                 : fillStore(snapshot, content);
-        return loaded
-                .onErrorMap(
-                        error -> share.writer() > knownVersion && !content.hasFailed(),
-                        error -> NewerRulesException.unreadable(description(), share.writer(), knownVersion, error));
+        return loaded.onErrorMap(
+                error -> share.writer() > knownVersion && !content.hasFailed(),
+                error -> NewerRulesException.unreadable(description(), share.writer(), knownVersion, error));
     }
 
     /** The store is new, unless the snapshot is its own note. */

@@ -224,8 +224,7 @@ public final class ReplicatedState {
         group.clearSessions().setSessionBytes(sessions.getSerializedSize());
         roster.into(group);
         group.addAllTermStarts(terms.all());
-        SnapshotMetadata metadata = outline
-                .setIndex(index)
+        SnapshotMetadata metadata = outline.setIndex(index)
                 .setTerm(term)
                 .setConfState(roster.confState())
                 .setGroup(group)

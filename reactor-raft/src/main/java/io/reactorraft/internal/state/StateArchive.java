@@ -44,7 +44,8 @@ public final class StateArchive {
 
     /** Replaces this file by a whole, durable backup. The states are captured only if a file can be made. */
     public static Mono<Void> writeTo(Path file, Mono<SortedMap<String, Flux<ByteBuffer>>> states) {
-        return write(directoryOf(file), file.getFileName() + ".unfinished-", states, file).then();
+        return write(directoryOf(file), file.getFileName() + ".unfinished-", states, file)
+                .then();
     }
 
     private static Mono<Path> write(
@@ -52,8 +53,11 @@ public final class StateArchive {
         return Mono.usingWhen(
                 Mono.fromCallable(() -> new StateArchive(directory, prefix))
                         .subscribeOn(RaftSchedulers.blocking())
-                        .doOnDiscard(StateArchive.class, unused -> step(unused::close).onErrorComplete().subscribe()),
-                archive -> states.flatMap(captured -> CapturedStates.readEach(captured, backup == null ? archive::add : archive::addAsOne))
+                        .doOnDiscard(
+                                StateArchive.class,
+                                unused -> step(unused::close).onErrorComplete().subscribe()),
+                archive -> states.flatMap(captured ->
+                                CapturedStates.readEach(captured, backup == null ? archive::add : archive::addAsOne))
                         .then(step(() -> archive.finish(backup == null ? archive.file : backup)))
                         .thenReturn(archive.file),
                 archive -> step(archive::close));

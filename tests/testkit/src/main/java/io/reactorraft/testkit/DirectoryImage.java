@@ -97,7 +97,8 @@ record DirectoryImage(Set<Path> folders, Map<Path, ByteString> files) {
     /** The files that both images have, with different contents. */
     List<Path> changedSince(DirectoryImage earlier) {
         return files.keySet().stream()
-                .filter(file -> earlier.files.containsKey(file) && !content(file).equals(earlier.content(file)))
+                .filter(file ->
+                        earlier.files.containsKey(file) && !content(file).equals(earlier.content(file)))
                 .toList();
     }
 

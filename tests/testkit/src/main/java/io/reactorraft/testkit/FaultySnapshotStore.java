@@ -37,7 +37,12 @@ final class FaultySnapshotStore implements SnapshotStore {
     }
 
     /** {@code survives} is told each step, and answers whether the process still lives. */
-    FaultySnapshotStore(InMemoryDisk disk, Scheduler thread, Dice dice, Supplier<SnapshotFault> fault, Predicate<SnapshotStep> survives) {
+    FaultySnapshotStore(
+            InMemoryDisk disk,
+            Scheduler thread,
+            Dice dice,
+            Supplier<SnapshotFault> fault,
+            Predicate<SnapshotStep> survives) {
         this.store = new InMemorySnapshotStore(disk, Path.of("simulated"));
         this.survives = survives;
         this.thread = thread;
@@ -58,12 +63,14 @@ final class FaultySnapshotStore implements SnapshotStore {
     @Override
     public Mono<SnapshotMetadata> save(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
         Mono<ByteBuffer> fsync = aWhile().then(failsAt(SnapshotFault.SAVES_FAIL));
-        return between(SnapshotStep.BEFORE_SAVE, store.save(metadata, content.concatWith(fsync)), SnapshotStep.AFTER_SAVE);
+        return between(
+                SnapshotStep.BEFORE_SAVE, store.save(metadata, content.concatWith(fsync)), SnapshotStep.AFTER_SAVE);
     }
 
     @Override
     public Mono<Long> marked(SnapshotMetadata snapshot) {
-        return between(SnapshotStep.BEFORE_OLDER_ARE_DELETED, store.marked(snapshot), SnapshotStep.AFTER_OLDER_ARE_DELETED);
+        return between(
+                SnapshotStep.BEFORE_OLDER_ARE_DELETED, store.marked(snapshot), SnapshotStep.AFTER_OLDER_ARE_DELETED);
     }
 
     @Override

@@ -111,7 +111,12 @@ public final class SimulatedHost {
                 config,
                 new ProbingTransport(network.transport(id, begun), time, dice),
                 disk,
-                new FaultySnapshotStore(snapshots, new VirtualScheduler(time, begun, dice), dice, () -> snapshotFault, step -> survives(begun, step)));
+                new FaultySnapshotStore(
+                        snapshots,
+                        new VirtualScheduler(time, begun, dice),
+                        dice,
+                        () -> snapshotFault,
+                        step -> survives(begun, step)));
         VirtualNode.Clockwork clockwork = new VirtualNode.Clockwork(
                 new VirtualScheduler(time, begun, dice),
                 applyThread,

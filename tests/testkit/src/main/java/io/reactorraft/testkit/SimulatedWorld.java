@@ -72,7 +72,8 @@ public final class SimulatedWorld implements AutoCloseable {
     /** A machine with an empty disk. It takes the place of an earlier machine of this id, which must have crashed. */
     public SimulatedHost newHost(String id) {
         Dice own = dice.fork(++disks + 1L);
-        SimulatedHost host = new SimulatedHost(id, new SimulatedDisk(id, disks, time, own, safety), new InMemoryDisk(), network, own);
+        SimulatedHost host = new SimulatedHost(
+                id, new SimulatedDisk(id, disks, time, own, safety), new InMemoryDisk(), network, own);
         SimulatedHost earlier = hosts.put(id, host);
         if (earlier != null) {
             earlier.deleteFiles();

@@ -72,8 +72,11 @@ class FormsWithStoreTest {
         LogStore unsynced = (LogStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {LogStore.class}, (proxy, method, arguments) -> false);
 
-        assertThatThrownBy(() -> RaftNode.builder(discovery, store).stateMayBeLost().build()).hasMessageContaining("use fixed members");
-        assertThatThrownBy(() -> builder("a", store).logStore(unsynced).build()).hasMessageContaining("syncEntries must be true");
+        assertThatThrownBy(() ->
+                        RaftNode.builder(discovery, store).stateMayBeLost().build())
+                .hasMessageContaining("use fixed members");
+        assertThatThrownBy(() -> builder("a", store).logStore(unsynced).build())
+                .hasMessageContaining("syncEntries must be true");
         assertThatThrownBy(() -> RaftNode.standalone().part("orders", store).build())
                 .hasMessageContaining("the part 'orders' is a DiskStateMachine");
         assertThat(store.calls).isEmpty();
@@ -114,10 +117,13 @@ class FormsWithStoreTest {
 
     @Test
     void aNewGroupBeginsWithABackup() {
-        RaftNode<String, Long> node = ready(builder("a", new JournalOnDisk("n1")).part("part", new VirtualCluster.Journal("n1")));
+        RaftNode<String, Long> node =
+                ready(builder("a", new JournalOnDisk("n1")).part("part", new VirtualCluster.Journal("n1")));
         Path file = root.resolve("backup.zip");
         node.backup(file).block(SOON);
-        node.propose("one").then(node.part(VirtualCluster.Journal.class).propose("of the part")).block(SOON);
+        node.propose("one")
+                .then(node.part(VirtualCluster.Journal.class).propose("of the part"))
+                .block(SOON);
         node.backup(file).then(node.stop()).block(SOON);
 
         InMemoryDisk disk = new InMemoryDisk();
@@ -142,8 +148,12 @@ class FormsWithStoreTest {
     void aBackupWithAnyDamagedByteGivesTheWholeStateOrAnError() throws IOException {
         RaftNode<String, Long> node = ready(builder("a", new JournalOnDisk("n1")));
         Path file = root.resolve("backup.zip");
-        node.proposeAll(Flux.just("one", "", "three")).then(node.backup(file)).then(node.stop()).block(SOON);
-        Mono<List<String>> read = SavedState.read(file).map(Codec.utf8()::decode).collectList();
+        node.proposeAll(Flux.just("one", "", "three"))
+                .then(node.backup(file))
+                .then(node.stop())
+                .block(SOON);
+        Mono<List<String>> read =
+                SavedState.read(file).map(Codec.utf8()::decode).collectList();
         assertThat(read.block(SOON)).containsExactly("one", "", "three");
 
         byte[] whole = Files.readAllBytes(file);
@@ -181,11 +191,16 @@ class FormsWithStoreTest {
         JournalOnDisk store = new JournalOnDisk("n1");
         store.snapshotEnd = Flux.error(new IOException("a bad sector"));
         RaftNode<String, Long> node = ready(builder("a", store));
-        Path file = Files.writeString(Files.createDirectory(root.resolve("backups")).resolve("backup.zip"), "old");
+        Path file =
+                Files.writeString(Files.createDirectory(root.resolve("backups")).resolve("backup.zip"), "old");
 
-        StepVerifier.create(node.backup(root.resolve("nowhere/backup.zip"))).expectError(NoSuchFileException.class).verify(SOON);
+        StepVerifier.create(node.backup(root.resolve("nowhere/backup.zip")))
+                .expectError(NoSuchFileException.class)
+                .verify(SOON);
         assertThat(store.calls).doesNotContain("snapshot");
-        StepVerifier.create(node.backup(file)).expectErrorMessage("a bad sector").verify(SOON);
+        StepVerifier.create(node.backup(file))
+                .expectErrorMessage("a bad sector")
+                .verify(SOON);
         node.stop().block(SOON);
 
         assertThat(root.resolve("backups").toFile().list()).containsExactly("backup.zip");
@@ -202,7 +217,9 @@ class FormsWithStoreTest {
         first.onErrorComplete().subscribe();
         begun.asMono().block(SOON);
 
-        StepVerifier.create(node.backup(root.resolve("second.zip"))).expectError(RaftException.Overloaded.class).verify(SOON);
+        StepVerifier.create(node.backup(root.resolve("second.zip")))
+                .expectError(RaftException.Overloaded.class)
+                .verify(SOON);
         node.stop().block(SOON);
 
         StepVerifier.create(first).expectError(RaftException.class).verify(SOON);

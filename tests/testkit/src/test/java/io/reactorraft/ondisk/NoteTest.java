@@ -3,12 +3,12 @@ package io.reactorraft.ondisk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.StoreFolder;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
-import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -23,21 +23,32 @@ class NoteTest {
     private static final Path STORE = Path.of("store");
     private static final Note NOTE = Note.of(
             ByteString.copyFromUtf8("disk"),
-            SnapshotMetadata.newBuilder().setGroupId("g").setIndex(7).setTerm(2).setThinFormat(1).build(),
+            SnapshotMetadata.newBuilder()
+                    .setGroupId("g")
+                    .setIndex(7)
+                    .setTerm(2)
+                    .setThinFormat(1)
+                    .build(),
             List.of(ByteBuffer.wrap(new byte[] {1, 2})),
             9);
-    private static final String FORMAT_1 = "52524e54" + "00000001" + "0a046469736b" + "12090a0167100718024801" + "1a020102" + "2009";
+    private static final String FORMAT_1 =
+            "52524e54" + "00000001" + "0a046469736b" + "12090a0167100718024801" + "1a020102" + "2009";
 
     private static ByteBuffer withChecksum(String hex) {
         byte[] bytes = HexFormat.of().parseHex(hex);
         CRC32C sum = new CRC32C();
         sum.update(bytes);
-        return ByteBuffer.allocate(bytes.length + Integer.BYTES).put(bytes).putInt((int) sum.getValue()).flip();
+        return ByteBuffer.allocate(bytes.length + Integer.BYTES)
+                .put(bytes)
+                .putInt((int) sum.getValue())
+                .flip();
     }
 
     private static void assertRefused(ByteBuffer bytes, Kind kind) {
         assertThatThrownBy(() -> Note.decode(bytes, STORE))
-                .isInstanceOfSatisfying(StartRefusedException.class, refused -> assertThat(refused.kind()).isEqualTo(kind));
+                .isInstanceOfSatisfying(
+                        StartRefusedException.class,
+                        refused -> assertThat(refused.kind()).isEqualTo(kind));
     }
 
     @Test

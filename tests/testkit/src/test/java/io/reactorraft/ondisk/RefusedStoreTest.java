@@ -2,12 +2,12 @@ package io.reactorraft.ondisk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.Told;
 import io.reactorraft.internal.state.Note;
 import io.reactorraft.proto.StoreNote;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
-import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -53,8 +53,11 @@ class RefusedStoreTest {
         Told<Void> start = nodes.start("n1");
         nodes.pass(10);
 
-        assertThat(start.error()).cause()
-                .isInstanceOfSatisfying(StartRefusedException.class, refused -> assertThat(refused.kind()).isEqualTo(kind))
+        assertThat(start.error())
+                .cause()
+                .isInstanceOfSatisfying(
+                        StartRefusedException.class,
+                        refused -> assertThat(refused.kind()).isEqualTo(kind))
                 .hasMessageContaining(nodes.folder("n1").toString())
                 .hasMessageContaining(cause);
         assertThat(files()).isEqualTo(before);
@@ -135,7 +138,8 @@ class RefusedStoreTest {
 
     private static void changeNote(NodesOnDisk nodes, Consumer<StoreNote.Builder> change) throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(file(nodes)));
-        StoreNote.Builder note = Note.decode(ByteBuffer.wrap(HexFormat.of().parseHex(lines.get(0))), file(nodes)).body().toBuilder();
+        StoreNote.Builder note =
+                Note.decode(ByteBuffer.wrap(HexFormat.of().parseHex(lines.get(0))), file(nodes)).body().toBuilder();
         change.accept(note);
         lines.set(0, HexFormat.of().formatHex(new Note(note.build()).encode().array()));
         Files.write(file(nodes), lines);

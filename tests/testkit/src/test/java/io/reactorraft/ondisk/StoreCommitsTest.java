@@ -11,7 +11,6 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftException;
 import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
-import io.reactorraft.spi.StartRefusedException.Kind;
 import io.reactorraft.stream.Positioned;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,7 +62,9 @@ class StoreCommitsTest {
     @Test
     void afterAnOrderlyStopNothingIsAppliedAgainAndPositionsStillCount() {
         NodesOnDisk nodes = alone();
-        Positioned<Long> first = Told.of(nodes.cluster.node("n1").proposeAt("first")).after(nodes.cluster).value();
+        Positioned<Long> first = Told.of(nodes.cluster.node("n1").proposeAt("first"))
+                .after(nodes.cluster)
+                .value();
         List<String> later = nodes.write(0, 3);
         nodes.stop("n1");
         assertThat(nodes.store("n1").calls).containsExactly("open", "commit", "commit", "close");
@@ -71,7 +72,12 @@ class StoreCommitsTest {
         nodes.started();
 
         assertThat(nodes.store("n1").applies).isZero();
-        Mono<List<String>> streamed = nodes.cluster.node("n1").committed(first.position()).map(each -> each.command()).take(3).collectList();
+        Mono<List<String>> streamed = nodes.cluster
+                .node("n1")
+                .committed(first.position())
+                .map(each -> each.command())
+                .take(3)
+                .collectList();
         assertThat(Told.of(streamed).after(nodes.cluster).value()).isEqualTo(later);
     }
 
@@ -95,7 +101,9 @@ class StoreCommitsTest {
         propose(nodes, QUARTER_MIB, 4);
         nodes.pass(10);
 
-        assertThat(ended.error()).hasMessageContaining("cannot commit its store").hasMessageContaining("no space left");
+        assertThat(ended.error())
+                .hasMessageContaining("cannot commit its store")
+                .hasMessageContaining("no space left");
         assertThat(nodes.store("n1").calls).containsExactly("open", "commit", "commit", "close");
         assertThat(nodes.started().store("n1").commands).hasSize(4);
     }
@@ -118,7 +126,9 @@ class StoreCommitsTest {
         NodesOnDisk nodes = new NodesOnDisk(root, 1, RaftConfig.defaults());
         nodes.start("n1", Map.of("part", part));
         nodes.pass(3);
-        Told.of(nodes.cluster.node("n1").part(SlowPart.class).propose("of the part")).after(nodes.cluster).value();
+        Told.of(nodes.cluster.node("n1").part(SlowPart.class).propose("of the part"))
+                .after(nodes.cluster)
+                .value();
         return nodes;
     }
 
@@ -129,7 +139,8 @@ class StoreCommitsTest {
         Sinks.Empty<Void> written = Sinks.empty();
         part.end = written.asMono();
         propose(nodes, QUARTER_MIB, 4);
-        Told<Applied<Long>> waiting = Told.of(nodes.cluster.node("n1").propose("later")).after(nodes.cluster);
+        Told<Applied<Long>> waiting =
+                Told.of(nodes.cluster.node("n1").propose("later")).after(nodes.cluster);
         assertThat(waiting.done()).isFalse();
 
         written.tryEmitEmpty();
@@ -210,8 +221,12 @@ class StoreCommitsTest {
         nodes.pass(5);
 
         assertThat(nodes.store("n1").commands).isEmpty();
-        assertThat(nodes.cluster.node("n3").status().alarms()).extracting(Alarm::kind).contains(Alarm.Kind.APPLIER_HALTED);
-        assertThat(Told.of(nodes.cluster.node("n3").read(Consistency.STALE, () -> "")).after(nodes.cluster).error())
+        assertThat(nodes.cluster.node("n3").status().alarms())
+                .extracting(Alarm::kind)
+                .contains(Alarm.Kind.APPLIER_HALTED);
+        assertThat(Told.of(nodes.cluster.node("n3").read(Consistency.STALE, () -> ""))
+                        .after(nodes.cluster)
+                        .error())
                 .isInstanceOf(RaftException.Stopped.class);
     }
 }

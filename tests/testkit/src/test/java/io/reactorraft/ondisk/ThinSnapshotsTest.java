@@ -53,7 +53,9 @@ class ThinSnapshotsTest {
         nodes.pass(10);
 
         assertThat(nodes.store(behind).commands).isEqualTo(written);
-        assertThat(nodes.store(behind).calls).startsWith("open", "close", "open", "restore", "commit").containsOnlyOnce("restore");
+        assertThat(nodes.store(behind).calls)
+                .startsWith("open", "close", "open", "restore", "commit")
+                .containsOnlyOnce("restore");
         assertThat(nodes.ids).allMatch(nodes::hasThinMark);
     }
 
@@ -91,7 +93,8 @@ class ThinSnapshotsTest {
         Told<SnapshotMeta> asked = Told.of(nodes.cluster.node("n1").snapshot()).after(nodes.cluster);
         saved.tryEmitEmpty();
 
-        assertThat(asked.after(nodes.cluster).value().index()).isEqualTo(nodes.mark("n1").getIndex());
+        assertThat(asked.after(nodes.cluster).value().index())
+                .isEqualTo(nodes.mark("n1").getIndex());
         assertThat(nodes.hasThinMark("n1")).isFalse();
     }
 
@@ -118,7 +121,8 @@ class ThinSnapshotsTest {
         List<String> written = nodes.write(0, 10);
         nodes.pass(1);
         String leader = nodes.cluster.leader();
-        assertThat(nodes.mark(leader).getIndex()).isEqualTo(nodes.cluster.log(leader).lastIndex());
+        assertThat(nodes.mark(leader).getIndex())
+                .isEqualTo(nodes.cluster.log(leader).lastIndex());
 
         nodes.start(behind);
         nodes.pass(10);
@@ -130,7 +134,9 @@ class ThinSnapshotsTest {
     void theLatestSnapshotIsFullForTenMinutesAfterARequest() {
         NodesOnDisk nodes = new NodesOnDisk(root, 1, NodesOnDisk.SHORT_LOG).started();
         nodes.write(0, 50);
-        SnapshotMeta asked = Told.of(nodes.cluster.node("n1").snapshot()).after(nodes.cluster).value();
+        SnapshotMeta asked = Told.of(nodes.cluster.node("n1").snapshot())
+                .after(nodes.cluster)
+                .value();
         nodes.pass(590);
         nodes.write(50, 100);
         assertThat(nodes.mark("n1").getIndex()).isGreaterThan(asked.index());
@@ -150,11 +156,18 @@ class ThinSnapshotsTest {
         assertThat(nodes.store("n1").commands).isEqualTo(written);
         nodes.stop("n1");
 
-        assertThat(Told.of(nodes.cluster.create("n1").start()).after(nodes.cluster).error()).cause()
-                .isInstanceOfSatisfying(StartRefusedException.class, refused -> assertThat(refused.kind()).isEqualTo(Kind.STATE_MACHINE))
+        assertThat(Told.of(nodes.cluster.create("n1").start())
+                        .after(nodes.cluster)
+                        .error())
+                .cause()
+                .isInstanceOfSatisfying(
+                        StartRefusedException.class,
+                        refused -> assertThat(refused.kind()).isEqualTo(Kind.STATE_MACHINE))
                 .hasMessageContaining("has no DiskStateMachine");
 
-        Told.of(nodes.started().cluster.node("n1").snapshot()).after(nodes.cluster).value();
+        Told.of(nodes.started().cluster.node("n1").snapshot())
+                .after(nodes.cluster)
+                .value();
         nodes.stop("n1");
         nodes.cluster.started().pass(Duration.ofSeconds(20));
         written.addAll(nodes.write(100, 150));

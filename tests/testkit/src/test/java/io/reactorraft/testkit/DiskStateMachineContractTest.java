@@ -124,27 +124,25 @@ class DiskStateMachineContractTest {
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void aFlawIsFound(Flaw flaw) throws Exception {
-        Check check =
-                switch (flaw) {
-                    case NONE -> throw new IllegalArgumentException();
-                    case COMMITS_EACH_COMMAND -> DiskStateMachineContract::aCrashDropsWhatIsNotCommitted;
-                    case COMMITS_A_FULL_BUFFER, UNDOES_A_FULL_BUFFER_AT_CLOSE ->
-                        DiskStateMachineContract::aLargeTransactionIsNotCommittedEither;
-                    case COMMITS_AT_CLOSE -> DiskStateMachineContract::aCloseDropsWhatIsNotCommitted;
-                    case COMMITS_FOR_A_SNAPSHOT -> DiskStateMachineContract::takingASnapshotCommitsNothing;
-                    case NOTE_IN_ANOTHER_FILE -> DiskStateMachineContract::theNoteIsNotInAFileApartFromTheData;
-                    case NOTE_IN_A_LATER_RECORD, NOTE_IN_AN_EARLIER_RECORD ->
-                        DiskStateMachineContract::theNoteAndTheDataAreOneTransactionInTheStoresLog;
-                    case SKIPS_A_COMMIT_WITHOUT_CHANGES ->
-                        DiskStateMachineContract::aCommitIsThereAfterACrashAndAfterAClose;
-                    case CACHE_OUTLASTS_CLOSE -> DiskStateMachineContract::nothingInMemoryOutlastsCloseAndOpen;
-                    case CACHE_OUTLASTS_THE_FILES -> DiskStateMachineContract::aStoreIsNewAfterItsDirectoryWasEmptied;
-                    case SNAPSHOT_AT_SUBSCRIPTION -> DiskStateMachineContract::aSnapshotIsCapturedBeforeTheCallReturns;
-                    case SNAPSHOT_OF_THE_LAST_COMMIT -> DiskStateMachineContract::aSnapshotHasEveryAppliedCommandOrFails;
-                    case RESTORES_TO_MEMORY, COMMITS_EACH_COMMAND_AFTER_A_RESTORE ->
-                        DiskStateMachineContract::aRestoredStateIsDurableAfterACommit;
-                    case FAILS_AT_A_SECOND_CLOSE -> DiskStateMachineContract::closingAStoreThatIsNotOpenDoesNothing;
-                };
+        Check check = switch (flaw) {
+            case NONE -> throw new IllegalArgumentException();
+            case COMMITS_EACH_COMMAND -> DiskStateMachineContract::aCrashDropsWhatIsNotCommitted;
+            case COMMITS_A_FULL_BUFFER, UNDOES_A_FULL_BUFFER_AT_CLOSE ->
+                DiskStateMachineContract::aLargeTransactionIsNotCommittedEither;
+            case COMMITS_AT_CLOSE -> DiskStateMachineContract::aCloseDropsWhatIsNotCommitted;
+            case COMMITS_FOR_A_SNAPSHOT -> DiskStateMachineContract::takingASnapshotCommitsNothing;
+            case NOTE_IN_ANOTHER_FILE -> DiskStateMachineContract::theNoteIsNotInAFileApartFromTheData;
+            case NOTE_IN_A_LATER_RECORD, NOTE_IN_AN_EARLIER_RECORD ->
+                DiskStateMachineContract::theNoteAndTheDataAreOneTransactionInTheStoresLog;
+            case SKIPS_A_COMMIT_WITHOUT_CHANGES -> DiskStateMachineContract::aCommitIsThereAfterACrashAndAfterAClose;
+            case CACHE_OUTLASTS_CLOSE -> DiskStateMachineContract::nothingInMemoryOutlastsCloseAndOpen;
+            case CACHE_OUTLASTS_THE_FILES -> DiskStateMachineContract::aStoreIsNewAfterItsDirectoryWasEmptied;
+            case SNAPSHOT_AT_SUBSCRIPTION -> DiskStateMachineContract::aSnapshotIsCapturedBeforeTheCallReturns;
+            case SNAPSHOT_OF_THE_LAST_COMMIT -> DiskStateMachineContract::aSnapshotHasEveryAppliedCommandOrFails;
+            case RESTORES_TO_MEMORY, COMMITS_EACH_COMMAND_AFTER_A_RESTORE ->
+                DiskStateMachineContract::aRestoredStateIsDurableAfterACommit;
+            case FAILS_AT_A_SECOND_CLOSE -> DiskStateMachineContract::closingAStoreThatIsNotOpenDoesNothing;
+        };
 
         assertFails(new OfFile(flaw) {}, check, "");
     }

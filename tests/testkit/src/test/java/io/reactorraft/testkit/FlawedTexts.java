@@ -113,7 +113,8 @@ final class FlawedTexts implements DiskStateMachine<String, Long> {
         switch (flaw) {
             case NOTE_IN_ANOTHER_FILE -> {
                 append(null, texts.size());
-                Path next = Files.write(file.resolveSibling("next"), Codec.bytes().decode(note));
+                Path next =
+                        Files.write(file.resolveSibling("next"), Codec.bytes().decode(note));
                 Files.move(next, file.resolveSibling("note"), StandardCopyOption.ATOMIC_MOVE);
             }
             case NOTE_IN_A_LATER_RECORD -> {
@@ -134,7 +135,9 @@ final class FlawedTexts implements DiskStateMachine<String, Long> {
                         Stream.of(note == null ? ByteBuffer.allocate(0) : note),
                         texts.subList(written, end).stream().map(Codec.utf8()::encode))
                 .toList();
-        int size = parts.stream().mapToInt(part -> Integer.BYTES + part.remaining()).sum();
+        int size = parts.stream()
+                .mapToInt(part -> Integer.BYTES + part.remaining())
+                .sum();
         ByteBuffer record = ByteBuffer.allocate(Integer.BYTES + size).putInt(size);
         parts.forEach(part -> record.putInt(part.remaining()).put(part));
         try {
@@ -166,12 +169,11 @@ final class FlawedTexts implements DiskStateMachine<String, Long> {
         if (flaw == Flaw.COMMITS_FOR_A_SNAPSHOT && written < texts.size()) {
             append(null, texts.size());
         }
-        List<String> captured =
-                switch (flaw) {
-                    case SNAPSHOT_AT_SUBSCRIPTION -> texts;
-                    case SNAPSHOT_OF_THE_LAST_COMMIT -> List.copyOf(texts.subList(0, written));
-                    default -> List.copyOf(texts);
-                };
+        List<String> captured = switch (flaw) {
+            case SNAPSHOT_AT_SUBSCRIPTION -> texts;
+            case SNAPSHOT_OF_THE_LAST_COMMIT -> List.copyOf(texts.subList(0, written));
+            default -> List.copyOf(texts);
+        };
         return Flux.fromIterable(captured).map(Codec.utf8()::encode);
     }
 

@@ -132,7 +132,8 @@ public final class Rehearsal<C, R> {
         RehearsedStore<C, R> store = new RehearsedStore<>(onDisk);
         stores.add(store);
         if (store.open().isPresent()) {
-            throw new MistakeException("open() answers a note for an empty directory. Keep the store in the directory that is given");
+            throw new MistakeException(
+                    "open() answers a note for an empty directory. Keep the store in the directory that is given");
         }
         return store;
     }
@@ -143,7 +144,8 @@ public final class Rehearsal<C, R> {
     }
 
     /** A store that was committed with this content gets further commands, and is closed without a commit. */
-    private void requireDropped(RehearsedStore<C, R> store, Content committed, List<Committed<C>> further, int version) {
+    private void requireDropped(
+            RehearsedStore<C, R> store, Content committed, List<Committed<C>> further, int version) {
         apply(store, further);
         if (!store.reopen()) {
             throw new MistakeException("open() does not answer the note of the last commit");
@@ -191,7 +193,8 @@ public final class Rehearsal<C, R> {
         try {
             StateMachine<C, R> machine = opened(machines.get());
             List<Committed<C>> commands = recording.decoded(machine.commandCodec());
-            int version = commands.isEmpty() ? 1 : commands.get(commands.size() / 2).version();
+            int version =
+                    commands.isEmpty() ? 1 : commands.get(commands.size() / 2).version();
             List<ByteString> results = apply(machine, commands);
             return new Outcome(results, Content.of(machine.snapshot(version)).counts());
         } finally {

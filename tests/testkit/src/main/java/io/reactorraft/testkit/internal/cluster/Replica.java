@@ -128,7 +128,8 @@ public final class Replica<C, R> implements StateMachine<C, R> {
     }
 
     private Flux<ByteBuffer> withIndex(Flux<ByteBuffer> snapshot) {
-        // After a cancel during the first buffer, the user's Flux still has to learn of it: a store then ends its read transaction.
+        // After a cancel during the first buffer, the user's Flux still has to learn of it: a store then ends its read
+        // transaction.
         AtomicBoolean isReached = new AtomicBoolean();
         return snapshot.doFirst(() -> isReached.set(true)).startWith(progress()).doOnCancel(() -> {
             if (!isReached.get()) {
@@ -139,7 +140,10 @@ public final class Replica<C, R> implements StateMachine<C, R> {
 
     /** How far the replica is. */
     ByteBuffer progress() {
-        return ByteBuffer.allocate(PROGRESS_BYTES).putLong(lastIndex).putLong(history).flip();
+        return ByteBuffer.allocate(PROGRESS_BYTES)
+                .putLong(lastIndex)
+                .putLong(history)
+                .flip();
     }
 
     void readProgress(ByteBuffer progress) {
