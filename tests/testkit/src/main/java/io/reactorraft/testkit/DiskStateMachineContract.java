@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.reactivestreams.Subscription;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -299,10 +300,11 @@ public abstract class DiskStateMachineContract<M extends DiskStateMachine<C, ?>,
     }
 
     @Test
-    void aStoreClosesAndOpensAfterACancelledSnapshot() throws Exception {
+    void aStoreClosesAndOpensAfterCancelledSnapshots() throws Exception {
         Store store = new Store();
         Content committed = store.apply(100).commit();
         store.snapshot().take(1).blockLast(SOON);
+        store.snapshot().doOnSubscribe(Subscription::cancel).subscribe();
 
         assertThat(store.reopen()).isEqualTo(committed);
         assertThat(restored(read(store.snapshot())).content().state()).isEqualTo(committed.state());
