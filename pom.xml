@@ -49,6 +49,7 @@
     <module>server/spring/starter-test</module>
     <module>server/examples</module>
     <module>server/examples/hello-leadership</module>
+    <module>server/examples/sqlite-accounts</module>
     <module>server/examples/webflux-leadership</module>
     <module>tests/harness</module>
     <module>tests/testkit</module>
@@ -100,6 +101,7 @@
     <java-diff-utils.version>4.16</java-diff-utils.version>
     <jmh.version>1.37</jmh.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
+    <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
 
     <!-- Databases, as in Spring Boot 3.2.0. Users bring their own drivers and pools. The JDBC drivers of MariaDB (LGPL) and
          MySQL (GPL with the FOSS exception) are for tests alone. Liquibase is Apache-2.0 only before version 5. -->
@@ -466,6 +468,11 @@
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial</groupId>
+        <artifactId>sqlite-jdbc</artifactId>
+        <version>${sqlite-jdbc.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>

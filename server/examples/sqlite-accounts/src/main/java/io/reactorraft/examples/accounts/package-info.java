@@ -1,0 +1,5 @@
+/** An application whose replicated state lies in SQLite. */
+@NullMarked
+package io.reactorraft.examples.accounts;
+
+import org.jspecify.annotations.NullMarked;
