@@ -37,7 +37,7 @@ final class StartRefusedFailureAnalyzer extends AbstractFailureAnalyzer<StartRef
             case LOCKED -> "Stop the other process, or give this node a directory of its own in reactor-raft.data-dir.";
             case FOREIGN ->
                 "Set reactor-raft.data-dir to this node's own directory, or correct reactor-raft.id and"
-                        + " reactor-raft.cluster-id.";
+                        + " reactor-raft.cluster-id. If the message names a store, do as it says instead.";
             case UNWRITABLE -> "Let the application write to the directory in reactor-raft.data-dir, or change it.";
             case DAMAGED -> "Move the directory away, and let this member come back with an empty one: " + REPLACE;
             case WIPED ->
@@ -51,7 +51,8 @@ final class StartRefusedFailureAnalyzer extends AbstractFailureAnalyzer<StartRef
             case FLAGS -> "Add these flags to the command that starts the JVM.";
             case NOT_LET_IN -> "Change in the group what the message names, and start the application again.";
             case STATE_MACHINE ->
-                "Let the bean of the state machine be a new object in each application context, and give each node its own.";
+                "If the message names a store, let the bean be a DiskStateMachine that can open it. Otherwise let the bean of the"
+                        + " state machine be a new object in each application context, and give each node its own.";
             case CERTIFICATE -> "Correct the SSL bundle that reactor-raft.ssl.bundle names.";
         };
     }

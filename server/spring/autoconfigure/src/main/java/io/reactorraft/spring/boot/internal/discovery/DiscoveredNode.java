@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot.internal.discovery;
 
 import io.reactorraft.Discovery;
+import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
 import io.reactorraft.ReadinessConfig;
@@ -44,6 +45,7 @@ public final class DiscoveredNode {
 
     /** Takes the database, the application's own discovery, or DNS. */
     public RaftNodeBuilder<?, ?> builder(@Nullable StateMachine<?, ?> stateMachine) {
+        refuseStateOnDisk(stateMachine);
         Discovery discovery = withReadiness(chosen());
         RaftNodeBuilder<?, ?> builder =
                 stateMachine == null ? RaftNode.builder(discovery) : RaftNode.builder(discovery, stateMachine);
@@ -82,6 +84,22 @@ public final class DiscoveredNode {
                     hasStore ? "The state is saved in the database" : "No state outlives the last instance");
         }
         return builder;
+    }
+
+    private void refuseStateOnDisk(@Nullable StateMachine<?, ?> stateMachine) {
+        if (!(stateMachine instanceof DiskStateMachine)) {
+            return;
+        }
+        boolean hasDatabase = Form.hasDatabase(environment);
+        boolean isByBean = !hasDatabase && !Exclusions.isSet(environment, Form.DISCOVERY_PROPERTY);
+        String property = hasDatabase ? Form.DATABASE_PROPERTY : Form.DISCOVERY_PROPERTY;
+        throw InvalidRaftPropertyException.of(
+                isByBean ? "reactor-raft.discovery" : property,
+                "with discovery each start has an empty directory, so the DiskStateMachine "
+                        + ClassUtils.getUserClass(stateMachine).getName() + " cannot keep its store",
+                "Remove " + (isByBean ? "the bean of type Discovery" : property)
+                        + ". Give each instance a volume in reactor-raft.data-dir, and use reactor-raft.dns.service or"
+                        + " reactor-raft.members.");
     }
 
     /** The main class only raises an alarm. As the cluster id, it would split the group in the rollout that renames the class. */

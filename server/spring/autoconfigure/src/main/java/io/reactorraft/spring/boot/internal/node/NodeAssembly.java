@@ -139,6 +139,9 @@ public final class NodeAssembly {
                             + " Otherwise give each instance a volume, and use reactor-raft.dns.service or reactor-raft.members.",
                     refused);
         }
+        if (refused.setting().equals("syncEntries")) {
+            return refused; // the application's own LogStore has this setting, and no property does
+        }
         return refused(PREFIX + NodeConfig.propertyName(refused.setting()), refused);
     }
 
