@@ -32,11 +32,19 @@ final class DriveCommand implements Callable<Integer> {
     @Option(names = "--fault", description = "what is broken on purpose: ${COMPLETION-CANDIDATES}")
     private Fault fault = Fault.NONE;
 
+    @Option(names = "--subject")
+    private Subject subject = Subject.STORES;
+
     @Override
     public Integer call() throws InterruptedException {
         endWithInput();
         PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
         Telling telling = new Telling(out);
+        if (subject == Subject.SQLITE) {
+            return AccountsDriver.run(directory, fault, seed, operations, telling::tell)
+                    ? ExitCode.OK
+                    : ExitCode.SOFTWARE;
+        }
         telling.tell("opening");
         try (Stores stores = Stores.open(directory, OPEN, fault)) {
             List<Found> found = stores.read(OPEN, telling::tell);

@@ -13,7 +13,11 @@ enum Fault {
     /** The log acknowledges without a sync. */
     LOG_UNSYNCED,
     /** A snapshot is renamed without a sync before. */
-    SNAPSHOT_UNSYNCED;
+    SNAPSHOT_UNSYNCED,
+    /** SQLite commits without a sync. */
+    STORE_UNSYNCED,
+    /** SQLite commits each command, without a note. */
+    STORE_COMMITS_BY_ITSELF;
 
     LogStore log() {
         return this == LOG_UNSYNCED ? UnsyncedStores.log(Stores.SIZES) : new ChronicleLogStore(Stores.SIZES);

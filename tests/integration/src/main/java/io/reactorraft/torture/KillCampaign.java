@@ -23,13 +23,17 @@ final class KillCampaign implements Campaign {
 
     private final Path work;
     private final int times;
+    private final Subject subject;
+    private final Fault fault;
     private final Map<String, Integer> moments = new TreeMap<>();
     private int killed;
     private long acknowledged;
 
-    KillCampaign(Path work, int times) {
+    KillCampaign(Path work, int times, Subject subject, Fault fault) {
         this.work = work;
         this.times = times;
+        this.subject = subject;
+        this.fault = fault;
     }
 
     @Override
@@ -40,7 +44,8 @@ final class KillCampaign implements Campaign {
             try {
                 live(directory, life, Math.min(KILLS_A_LIFE, times - killed), progress);
             } catch (ViolationException violation) {
-                throw new Failure(violation, "kill --times " + KILLS_A_LIFE + " --seed " + life, directory);
+                String options = subject.option() + (fault == Fault.NONE ? "" : " --fault " + fault);
+                throw new Failure(violation, "kill --times " + KILLS_A_LIFE + " --seed " + life + options, directory);
             }
             Directories.delete(directory);
         }
@@ -49,7 +54,7 @@ final class KillCampaign implements Campaign {
     private void live(Path directory, long seed, int kills, Progress progress)
             throws IOException, InterruptedException {
         SplittableRandom random = new SplittableRandom(seed);
-        Witness witness = new Witness();
+        Testimony witness = subject.testimony();
         for (int i = 0; i < kills; i++) {
             Aim aim = Aim.any(random);
             long operations = aim.operations(random);
@@ -61,7 +66,7 @@ final class KillCampaign implements Campaign {
         acknowledged += witness.acknowledged();
     }
 
-    private void strike(Path directory, long seed, long operations, Aim aim, Witness witness)
+    private void strike(Path directory, long seed, long operations, Aim aim, Testimony witness)
             throws InterruptedException {
         var said = witness.await(aim.line(), aim.count());
         try (Victim victim = start(directory, seed, operations, witness)) {
@@ -71,13 +76,13 @@ final class KillCampaign implements Campaign {
         }
     }
 
-    private static Victim start(Path directory, long seed, long operations, Witness witness) {
-        List<String> more = List.of("--operations", Long.toString(operations));
+    private Victim start(Path directory, long seed, long operations, Testimony witness) {
+        List<String> more = subject.with(fault, operations);
         return Victim.start(directory.resolve("data"), directory.resolve("words"), seed, more, witness);
     }
 
     /** The last start is left alone. */
-    private static void readBack(Path directory, Witness witness) throws InterruptedException {
+    private void readBack(Path directory, Testimony witness) throws InterruptedException {
         long before = witness.opened();
         try (Victim victim = start(directory, 0, 0, witness)) {
             if (!victim.awaitEnd(START)) {

@@ -19,8 +19,16 @@ final class KillCommand implements Callable<Integer> {
     @Option(names = "--times", required = true, paramLabel = "N", description = "how many kills")
     private int times;
 
+    @Option(
+            names = "--subject",
+            description = "stores (unless given): a log and snapshots; sqlite: three members with the SQLite example")
+    private Subject subject = Subject.STORES;
+
+    @Option(names = "--fault", description = "what the victim does wrong on purpose: ${COMPLETION-CANDIDATES}")
+    private Fault fault = Fault.NONE;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        return options.run(times, work -> new KillCampaign(work, times));
+        return options.run(times, work -> new KillCampaign(work, times, subject, fault));
     }
 }

@@ -27,7 +27,6 @@ final class PowerLossCampaign implements Campaign {
     /** Images of one load, and so of one seed. */
     static final int IMAGES_A_LOAD = 5;
 
-    private static final Duration OPEN = Duration.ofSeconds(60);
     private static final Duration STANDSTILL = Duration.ofMinutes(1);
     private static final int LONGEST_LOAD_MILLIS = 700;
     private static final double SEEN_AT_LEAST = 0.9;
@@ -35,24 +34,23 @@ final class PowerLossCampaign implements Campaign {
     private final Path work;
     private final int images;
     private final int imagesToSee;
+    private final Subject subject;
     private int taken;
     private int saw;
     private long acknowledged;
     private String seen = "the harness was not tried";
 
-    PowerLossCampaign(Path work, int images, int imagesToSee) {
+    PowerLossCampaign(Path work, int images, int imagesToSee, Subject subject) {
         this.work = work;
         this.images = images;
         this.imagesToSee = imagesToSee;
+        this.subject = subject;
     }
 
     @Override
     public void run(long seed, Progress progress) throws IOException, InterruptedException {
         if (imagesToSee > 0) {
-            int log = see(Fault.LOG_UNSYNCED, seed, progress);
-            int snapshots = see(Fault.SNAPSHOT_UNSYNCED, seed, progress);
-            seen = "without syncs " + log + " of " + imagesToSee + " images lost entries, and " + snapshots + " of "
-                    + imagesToSee + " a snapshot";
+            seen = tryTheHarness(seed, progress);
             progress.say("the harness sees: " + seen);
         }
         for (long load = seed; taken < images; load++) {
@@ -60,9 +58,23 @@ final class PowerLossCampaign implements Campaign {
             try {
                 new Load(load, Fault.NONE).run(ofThisLoad, progress);
             } catch (ViolationException violation) {
-                throw new Failure(violation, "power-loss --see 0 --images " + IMAGES_A_LOAD + " --seed " + load, work);
+                throw new Failure(
+                        violation,
+                        "power-loss --see 0 --images " + IMAGES_A_LOAD + " --seed " + load + subject.option(),
+                        work);
             }
         }
+    }
+
+    private String tryTheHarness(long seed, Progress progress) throws IOException, InterruptedException {
+        String ofAll = " of " + imagesToSee;
+        if (subject == Subject.SQLITE) {
+            return "without syncs " + see(Fault.STORE_UNSYNCED, seed, progress) + ofAll + " images lost commits, and "
+                    + see(Fault.STORE_COMMITS_BY_ITSELF, seed, progress) + ofAll
+                    + " showed a store that commits by itself";
+        }
+        return "without syncs " + see(Fault.LOG_UNSYNCED, seed, progress) + ofAll + " images lost entries, and "
+                + see(Fault.SNAPSHOT_UNSYNCED, seed, progress) + ofAll + " a snapshot";
     }
 
     /** How many images of a process that does something wrong show it. */
@@ -83,7 +95,7 @@ final class PowerLossCampaign implements Campaign {
                     new ViolationException(
                             "the harness is blind: with " + fault.name().toLowerCase(Locale.ROOT) + " only " + lost
                                     + " of " + tried + " images were seen to lose anything"),
-                    "power-loss --see " + imagesToSee + " --images 1 --seed " + seed,
+                    "power-loss --see " + imagesToSee + " --images 1 --seed " + seed + subject.option(),
                     work);
         }
         return lost;
@@ -94,7 +106,7 @@ final class PowerLossCampaign implements Campaign {
         private final SplittableRandom random;
         private final long seed;
         private final Fault fault;
-        private final Witness witness = new Witness();
+        private final Testimony witness = subject.testimony();
 
         Load(long seed, Fault fault) {
             this.seed = seed;
@@ -107,14 +119,13 @@ final class PowerLossCampaign implements Campaign {
             try (LoopImage image = LoopImage.make(disk, work.resolve("disk"))) {
                 Path data = image.mountPoint().resolve("data");
                 Files.createDirectories(data);
-                List<String> more = List.of("--fault", fault.name());
+                List<String> more = subject.with(fault, Long.MAX_VALUE);
                 try (Victim victim = Victim.start(data, work.resolve("words"), seed, more, witness)) {
                     awaitLoad(victim);
                     for (int i = 1; i <= count; i++) {
                         letRun(data);
                         boolean cut = i == IMAGES_A_LOAD || (count == 1 && fault == Fault.NONE && random.nextBoolean());
-                        Model model = cut ? cutOff(image, victim) : freeze(image, victim, data);
-                        check(model);
+                        check(cut ? cutOff(image, victim) : freeze(image, victim, data));
                         if (fault == Fault.NONE) {
                             taken++;
                         }
@@ -154,35 +165,35 @@ final class PowerLossCampaign implements Campaign {
         }
 
         /** Copies the image while the process stands still; what it had said by then is acknowledged. */
-        private Model freeze(LoopImage image, Victim victim, Path data) throws IOException, InterruptedException {
+        private Testimony.Promise freeze(LoopImage image, Victim victim, Path data)
+                throws IOException, InterruptedException {
             Libc.stop(victim.pid());
             try {
                 awaitStandstill(victim.pid());
                 victim.drain();
-                Model model = witness.model();
+                Testimony.Promise promise = witness.promise();
                 if (fault == Fault.NONE) {
                     Writeback.some(data, random);
                 }
                 image.copyTo(copy());
-                return model;
+                return promise;
             } finally {
                 Libc.resume(victim.pid());
             }
         }
 
         /** Copies the image after it was cut off; what had been said before that is acknowledged. */
-        private Model cutOff(LoopImage image, Victim victim) throws IOException, InterruptedException {
-            Model model = witness.lastModel();
+        private Testimony.Promise cutOff(LoopImage image, Victim victim) throws IOException, InterruptedException {
+            Testimony.Promise promise = witness.lastPromise();
             Libc.cutOff(image.mountPoint());
             victim.kill();
             image.copyTo(copy());
-            return model;
+            return promise;
         }
 
-        private void check(Model model) throws IOException, InterruptedException {
-            try (LoopImage copy = LoopImage.mount(copy(), work.resolve("copy"));
-                    Stores stores = Stores.open(copy.mountPoint().resolve("data"), OPEN)) {
-                String difference = model.judge(stores.read(OPEN, nobody -> {}));
+        private void check(Testimony.Promise promise) throws IOException, InterruptedException {
+            try (LoopImage copy = LoopImage.mount(copy(), work.resolve("copy"))) {
+                String difference = promise.brokenBy(copy.mountPoint().resolve("data"));
                 if (difference != null) {
                     throw new ViolationException("lost with the power: " + difference);
                 }

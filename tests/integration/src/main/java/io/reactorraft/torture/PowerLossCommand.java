@@ -34,6 +34,11 @@ final class PowerLossCommand implements Callable<Integer> {
                             + " ${DEFAULT-VALUE} unless given, 0: none")
     private int imagesToSee;
 
+    @Option(
+            names = "--subject",
+            description = "stores (unless given): a log and snapshots; sqlite: three members with the SQLite example")
+    private Subject subject = Subject.STORES;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         String whyNot = LoopImage.whyNot();
@@ -41,6 +46,6 @@ final class PowerLossCommand implements Callable<Integer> {
             spec.commandLine().getErr().println(whyNot);
             return ExitCode.SOFTWARE;
         }
-        return options.run(images, work -> new PowerLossCampaign(work, images, imagesToSee));
+        return options.run(images, work -> new PowerLossCampaign(work, images, imagesToSee, subject));
     }
 }

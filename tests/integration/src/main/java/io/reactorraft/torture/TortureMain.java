@@ -44,7 +44,11 @@ public final class TortureMain implements Runnable {
     }
 
     static int execute(PrintWriter out, PrintWriter err, String... arguments) {
-        return new CommandLine(new TortureMain()).setOut(out).setErr(err).execute(arguments);
+        return new CommandLine(new TortureMain())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setOut(out)
+                .setErr(err)
+                .execute(arguments);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.reactorraft.torture;
 
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -9,7 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Hears what victims say of one directory, one victim after the other, and keeps the model of what must be there: the first
  * thing that does not hold is a {@link ViolationException} in the victim's {@link Victim#hearOut}.
  */
-final class Witness implements Victim.Listener {
+final class Witness implements Testimony {
+    private static final Duration OPEN = Duration.ofSeconds(60);
+
     private final List<Found> found = new ArrayList<>();
     private Model model = new Model();
     private @Nullable Model lastModel;
@@ -29,8 +33,8 @@ final class Witness implements Victim.Listener {
         }
     }
 
-    /** Opens once that many lines that begin so were heard. */
-    synchronized CountDownLatch await(String prefix, int count) {
+    @Override
+    public synchronized CountDownLatch await(String prefix, int count) {
         Await next = new Await(prefix, count);
         await = next;
         return next.reached;
@@ -51,18 +55,30 @@ final class Witness implements Victim.Listener {
         return last;
     }
 
+    @Override
+    public Promise promise() {
+        Model now = model();
+        return data -> judge(now, data);
+    }
+
+    @Override
+    public Promise lastPromise() {
+        Model last = lastModel();
+        return data -> judge(last, data);
+    }
+
     /** The disk is about to fail: that calls do is no fault. */
     synchronized void expectFailures() {
         failuresExpected = true;
     }
 
-    /** Calls acknowledged, over all victims. */
-    synchronized long acknowledged() {
+    @Override
+    public synchronized long acknowledged() {
         return acknowledged;
     }
 
-    /** Times that stores were found as they must be. */
-    synchronized long opened() {
+    @Override
+    public synchronized long opened() {
         return opened;
     }
 
@@ -108,6 +124,12 @@ final class Witness implements Victim.Listener {
         model.turnedAway(number);
         if (lastModel != null) {
             lastModel.turnedAway(number);
+        }
+    }
+
+    private static @Nullable String judge(Model model, Path data) {
+        try (Stores stores = Stores.open(data, OPEN)) {
+            return model.judge(stores.read(OPEN, nobody -> {}));
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.reactorraft.harness.Campaigns;
+import io.reactorraft.harness.FullCampaign;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -33,6 +34,39 @@ class TortureTest {
                 .isZero();
 
         assertThat(said.toString()).contains(times + " kills").contains("none lost");
+    }
+
+    @Test
+    @FullCampaign
+    void noTransferIsLostOrAppliedTwiceInAFewKills() throws Exception {
+        assertThat(torture("kill", "--subject", "sqlite", "--times", "20", "--seed", "21"))
+                .as("%s", said)
+                .isZero();
+
+        assertThat(said.toString()).contains("none lost").doesNotContain(" 0 calls");
+    }
+
+    @Test
+    @FullCampaign
+    void killsShowAStoreThatCommitsByItself() {
+        String fault = Fault.STORE_COMMITS_BY_ITSELF.name();
+        assertThat(torture("kill", "--subject", "sqlite", "--fault", fault, "--times", "10", "--seed", "21"))
+                .isOne();
+
+        assertThat(said.toString()).containsPattern("applied twice|members differ");
+    }
+
+    @Test
+    @FullCampaign
+    void noTransferIsLostOrAppliedTwiceInAFewLossesOfPower() throws Exception {
+        String whyNot = LoopImage.whyNot();
+        assumeTrue(whyNot.isEmpty(), whyNot);
+
+        assertThat(torture("power-loss", "--subject", "sqlite", "--images", "10", "--see", "2", "--seed", "7"))
+                .as("%s", said)
+                .isZero();
+
+        assertThat(said.toString()).contains("2 of 2 images lost commits, and 2 of 2 showed");
     }
 
     @Test
