@@ -121,13 +121,17 @@ final class Skipping {
     /** An entry that this member may have acknowledged before its restart is tried again, so that the alarm for it is not missed. */
     private void leaveOutWhatIsUndoneBy(Entry entry) {
         long undone = EntryApplication.undone(entry);
-        boolean isNews = undone <= lastIndexAtStart && entry.getIndex() > lastIndexAtStart;
-        if (undone > state.index() && (!isNews || hadHalted(entry))) {
+        if (undone > state.index() && (!isNews(entry) || hadHalted(entry))) {
             if (undone <= lastIndexAtStart && !hadHalted(entry) && !rewind.isWithout(undone)) {
                 applier.listener().undid(undone, false); // the process before may have ended before it came to the UNDO
             }
             rewind.leaveOut(undone);
         }
+    }
+
+    /** Whether the process before this one had the entry that the {@code UNDO} names, and not the {@code UNDO}. */
+    private boolean isNews(Entry undo) {
+        return EntryApplication.undone(undo) <= lastIndexAtStart && undo.getIndex() > lastIndexAtStart;
     }
 
     /** Whether this member had halted at the entry that the {@code UNDO} names. */
@@ -187,6 +191,9 @@ final class Skipping {
                 poison.getIndex(),
                 found.getIndex());
         if (EntryApplication.undone(found) > 0) {
+            if (isNews(found) && !hadHalted(found)) { // the failure may be new, as an I/O error is
+                applier.listener().undid(poison.getIndex(), false);
+            }
             rewind(poison.getIndex());
         } else { // a member up to release 0.2 takes part, which goes on from the state as it is
             applier.goOnAfter(poison);
