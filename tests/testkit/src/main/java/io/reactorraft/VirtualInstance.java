@@ -52,8 +52,6 @@ public final class VirtualInstance {
             throw new IllegalArgumentException(
                     "a node with a Discovery cannot have a DiskStateMachine: it keeps no data directory");
         }
-        Machines<C, R> machines = new Machines<>(stateMachine, parts);
-        VirtualNode.refusePartsOnDisk(machines);
         return new RenewingNode<>(
                 new InstanceSettings(
                         "simulated",
@@ -74,7 +72,7 @@ public final class VirtualInstance {
                         new NoFiles(),
                         settings.metrics(),
                         Tracing.NONE),
-                machines,
+                new Machines<>(stateMachine, parts),
                 new NodeThreads(
                         process.newThread(),
                         process.newThread(),

@@ -144,20 +144,9 @@ public final class VirtualNode {
         return new NodeSettings.Force(place.self().id(), lastIndex, report -> {});
     }
 
-    /** The builder refuses these, and a virtual node is not made by the builder. */
-    static void refusePartsOnDisk(Machines<?, ?> machines) {
-        machines.parts().stream()
-                .filter(part -> part.machine().state() instanceof DiskStateMachine)
-                .forEach(part -> {
-                    throw new IllegalArgumentException("the part '" + part.name()
-                            + "' is a DiskStateMachine, and only the application's own state machine may be one");
-                });
-    }
-
     static <C, R> RaftNode<C, R> create(Place place, Special special, Machines<C, R> machines, Clockwork clockwork) {
         Member self = place.self();
         Path dataDir = special.dataDir();
-        refusePartsOnDisk(machines);
         if (dataDir == null && machines.own().state() instanceof DiskStateMachine) {
             throw new IllegalArgumentException(
                     "a DiskStateMachine needs a real directory for its store: make its node with"
