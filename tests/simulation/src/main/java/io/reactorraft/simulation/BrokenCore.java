@@ -79,7 +79,7 @@ final class BrokenCore extends ClassLoader {
         return call("seed", trials.layer().name(), trials.mode().name(), seed);
     }
 
-    /** Runs a seed of {@code replicas}, {@code deployment} or {@code store}: what is violated; empty: nothing. */
+    /** Runs a seed of {@code replicas}, {@code disk}, {@code deployment} or {@code store}: what is violated; empty: nothing. */
     Optional<String> seed(String simulation, long seed) {
         return call(simulation, seed);
     }

@@ -22,6 +22,9 @@ record BugResult(String id, String digest, List<Finding> findings) {
     /** The simulation of commands that fail. */
     static final String REPLICAS = "replicas";
 
+    /** The same, with state on disk. */
+    static final String DISK = "disk";
+
     static final String DEPLOYMENT = "deployment";
 
     static final String STORE = "store";

@@ -49,16 +49,18 @@ final class BugTrial {
         BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
         List<Finding> findings = new ArrayList<>();
         try (Patience patience = new Patience()) {
-            if (!sources.hasBrokenRuntime()) {
+            boolean isOfRuntime = sources.hasBrokenRuntime() || simulationOf(id).equals(BugResult.DISK);
+            if (!isOfRuntime) {
                 unitTests(core, patience, findings);
                 scripts(sources, patience, findings);
                 simulation(core, patience, findings);
             }
             if (id.equals(BugCampaign.CONTROL)) {
                 runtime(BugResult.REPLICAS, core, patience, findings);
+                runtime(BugResult.DISK, core, patience, findings);
                 runtime(BugResult.DEPLOYMENT, core, patience, findings);
                 runtime(BugResult.STORE, core, patience, findings);
-            } else if (sources.hasBrokenRuntime()) {
+            } else if (isOfRuntime) {
                 runtime(simulationOf(id), core, patience, findings);
             }
         }
@@ -69,6 +71,7 @@ final class BugTrial {
         return switch (id.charAt(0)) {
             case 'B' -> BugResult.DEPLOYMENT;
             case 'D' -> BugResult.STORE;
+            case 'K' -> BugResult.DISK;
             default -> BugResult.REPLICAS;
         };
     }

@@ -1,11 +1,11 @@
 package io.reactorraft.simulation;
 
-import io.reactorraft.simulation.replicas.Reached;
+import io.reactorraft.simulation.replicas.Goal;
+import io.reactorraft.simulation.replicas.Mode;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -30,10 +30,13 @@ final class ReplicasCommand implements Callable<Integer> {
     @Option(names = "--seeds", required = true, paramLabel = "A..B", converter = SeedRange.Converter.class)
     private SeedRange seeds = new SeedRange(0, 0);
 
+    @Option(names = "--on-disk", description = "most members keep the application's state in a store on disk")
+    private boolean onDisk;
+
     @Option(names = "--tell", description = "tells every step")
     private boolean tell;
 
-    private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
+    private final Map<Goal, Long> reached = new HashMap<>();
     private final List<String> dropped = new ArrayList<>();
     private long events;
     private long violations;
@@ -45,18 +48,22 @@ final class ReplicasCommand implements Callable<Integer> {
         Hooks.onErrorDropped(error -> dropped.add("an error was dropped: " + error));
         try {
             for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
-                add(seed, ReplicaRun.run(seed, tell ? out::println : null), out);
+                add(seed, ReplicaRun.run(mode(), seed, tell ? out::println : null), out);
             }
         } finally {
             Hooks.resetOnErrorDropped();
         }
-        for (Reached each : Reached.values()) {
+        for (Goal each : mode().goals()) {
             out.println(
                     each + " " + reached.getOrDefault(each, 0L) + " (at least " + each.leastIn(seeds.count()) + ")");
         }
         demand("seeds " + seeds, reached, seeds.count(), out);
         out.println("seeds " + seeds.count() + ", events " + events + ", violations " + violations);
         return violations == 0 && !provesNothing ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private Mode mode() {
+        return onDisk ? Mode.ON_DISK : Mode.IN_MEMORY;
     }
 
     private void add(long seed, ReplicaRun.Result result, PrintWriter out) {
@@ -69,12 +76,12 @@ final class ReplicasCommand implements Callable<Integer> {
         } else {
             violations++;
             out.println("seed " + seed + ": " + violation);
-            out.println("  replay: " + SimulationMain.REPLAY + "replicas --tell --seeds " + seed);
+            out.println("  replay: " + SimulationMain.REPLAY + "replicas " + (onDisk ? "--on-disk " : "") + "--tell --seeds " + seed);
         }
     }
 
-    private void demand(String of, Map<Reached, Long> counts, long runs, PrintWriter out) {
-        List<Reached> missed = Arrays.stream(Reached.values())
+    private void demand(String of, Map<Goal, Long> counts, long runs, PrintWriter out) {
+        List<Goal> missed = mode().goals().stream()
                 .filter(each -> counts.getOrDefault(each, 0L) < each.leastIn(runs))
                 .toList();
         if (!missed.isEmpty()) {

@@ -3,6 +3,7 @@ package io.reactorraft.simulation;
 import io.reactorraft.core.StepTrace;
 import io.reactorraft.simulation.deployment.DeploymentRun;
 import io.reactorraft.simulation.deployment.StoreRun;
+import io.reactorraft.simulation.replicas.Mode;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import io.reactorraft.testkit.FaultMode;
 import java.util.List;
@@ -28,7 +29,12 @@ final class Suites {
 
     /** What this seed of {@code replicas} violates; null: nothing. */
     static @Nullable String replicas(long seed) {
-        return ReplicaRun.run(seed, null).violation();
+        return ReplicaRun.run(Mode.IN_MEMORY, seed, null).violation();
+    }
+
+    /** What this seed of {@code replicas --on-disk} violates; null: nothing. */
+    static @Nullable String disk(long seed) {
+        return ReplicaRun.run(Mode.ON_DISK, seed, null).violation();
     }
 
     /** What this seed of {@code deployment} violates; null: nothing. */

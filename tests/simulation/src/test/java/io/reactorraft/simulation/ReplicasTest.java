@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Campaigns;
 import io.reactorraft.harness.FullCampaign;
+import io.reactorraft.simulation.replicas.Mode;
 import io.reactorraft.simulation.replicas.ReplicaRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,10 +30,23 @@ class ReplicasTest {
     }
 
     @Test
+    void withStateOnDiskNothingIsViolatedAndAllIsReached() {
+        int seeds = Campaigns.areFull() ? 2_000 : Campaigns.share(40, 10);
+
+        assertThat(run("replicas", "--on-disk", "--seeds", "1.." + seeds)).as("%s", out).isZero();
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    @Test
+    void aSeedWithRealFilesIsTheSameRunTwice() {
+        assertThat(ReplicaRun.run(Mode.ON_DISK, 2, line -> {})).isEqualTo(ReplicaRun.run(Mode.ON_DISK, 2, null));
+    }
+
+    @Test
     void aSeedGivesTheSameRunWhetherItIsToldOrNot() {
         List<String> story = new ArrayList<>();
 
-        assertThat(ReplicaRun.run(2, story::add)).isEqualTo(ReplicaRun.run(2, null));
+        assertThat(ReplicaRun.run(Mode.IN_MEMORY, 2, story::add)).isEqualTo(ReplicaRun.run(Mode.IN_MEMORY, 2, null));
         assertThat(story).anyMatch(line -> line.contains("has committed a skip"));
     }
 

@@ -148,7 +148,7 @@ final class Clients {
         Ledger ledger = Objects.requireNonNull(replica.ledgers().get(machine));
         Consumer<Line> result = oracle.read(replica.id(), machine);
         return replica.node()
-                .read(world.percent(30) ? Consistency.LEASE : Consistency.LINEARIZABLE, ledger::state)
+                .read(world.percent(30) ? Consistency.LEASE : Consistency.LINEARIZABLE, ledger::query)
                 .doOnNext(result.andThen(state -> group.count(Reached.LINEARIZABLE_READ)));
     }
 

@@ -31,8 +31,11 @@ final class Ending {
         for (Machine machine : Machine.values()) {
             succeed("a command for " + machine, () -> propose(machine, Set.of()));
         }
+        if (group.isOnDisk()) {
+            new StoreEnding(group, operator, this).run();
+        }
         for (Replica replica : group.replicas()) {
-            succeed("a snapshot of " + replica.id(), () -> replica.node().snapshot());
+            succeed("a snapshot of " + replica.id(), () -> replica.snapshot());
             group.count(Reached.SNAPSHOT);
         }
         skipOnceMore();
@@ -154,11 +157,11 @@ final class Ending {
         }
     }
 
-    /** Only the member that gave an answer has to raise the alarm, and cannot once it was replaced. */
+    /** Only the member that gave an answer has to raise the alarm, and cannot once it has forgotten the answer. */
     private boolean isForgotten(Oracle.Source source) {
         return group.replicas().stream()
                 .anyMatch(
-                        replica -> source.members().contains(replica.id()) && replica.wasReplacedSince(source.nanos()));
+                        replica -> source.members().contains(replica.id()) && replica.hasForgottenSince(source.nanos()));
     }
 
     private static Line stateOf(Replica replica, Machine machine) {

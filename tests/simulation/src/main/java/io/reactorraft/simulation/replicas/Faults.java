@@ -62,7 +62,7 @@ final class Faults {
     void snapshot(Replica replica) {
         if (replica.isUp()) {
             world.tell(replica.id(), () -> "is asked for a snapshot");
-            replica.node().snapshot().subscribe(taken -> group.count(Reached.SNAPSHOT), failure -> {});
+            replica.snapshot().subscribe(taken -> group.count(Reached.SNAPSHOT), failure -> {});
         }
     }
 
@@ -120,6 +120,7 @@ final class Faults {
     /** No fault lasts beyond this call. */
     void end() {
         world.roughWeather(false);
+        group.traps().turn(false);
         operator.skips(true);
         for (Replica replica : group.replicas()) {
             snapshotFault(replica, SnapshotFault.NONE);
@@ -165,7 +166,7 @@ final class Faults {
     }
 
     /** The member is away for long enough that the others could skip an entry. */
-    private void leave(Replica replica) {
+    void leave(Replica replica) {
         long millis = world.between(3_000, 6_500);
         if (world.percent(60)) {
             down(replica, millis);
@@ -183,7 +184,7 @@ final class Faults {
         replica.start();
     }
 
-    private void isolate(Replica replica, long millis) {
+    void isolate(Replica replica, long millis) {
         group.count(Reached.PARTITION);
         world.tell(replica.id(), () -> "is cut off");
         ids(other -> !other.equals(replica)).forEach(other -> world.cut(replica.id(), other));

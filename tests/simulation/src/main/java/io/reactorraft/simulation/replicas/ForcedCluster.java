@@ -34,11 +34,18 @@ final class ForcedCluster {
         long last = survivor.host().forceNewCluster();
         world.tell(survivor.id(), () -> "is forced to go on alone after index " + last);
         group.count(Reached.FORCED_CLUSTER);
+        group.forcedAfter(last);
         group.oracle().lostAfter(last);
         group.log().lostAfter(Math.min(last, group.log().nextIndex() - 1));
         group.replicas().forEach(Replica::nextHistory);
+        group.traps().setAgain();
         survivor.start();
         write(List.of(survivor));
+        group.traps().turn(false);
+        if (group.isOnDisk() && !group.await(60_000, () -> group.leader().isPresent())) {
+            world.violation(survivor.id() + " does not lead its forced cluster");
+            return;
+        }
         for (Replica other : others) {
             boolean[] isAnswered = {false};
             other.start();

@@ -7,7 +7,7 @@ import io.reactorraft.testkit.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,20 +26,28 @@ final class Group {
     private final List<Replica> replicas = new ArrayList<>();
     private final RaftConfig config;
     private final Ledger.WhenEmpty whenEmpty;
-    private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
+    private final Map<Goal, Long> reached = new HashMap<>();
+    private final boolean isOnDisk;
+    private final boolean hasSlowLedgers;
+    private final StoreTraps traps;
     private final boolean raisesVersions;
     private long blankUpTo;
+    private long forcedAfter;
     private LongConsumer onSkip = index -> {};
 
-    Group(SimulatedWorld world) {
+    Group(SimulatedWorld world, Mode mode) {
         this.world = world;
+        this.isOnDisk = mode == Mode.ON_DISK;
         this.oracle = new Oracle(world, log);
-        this.config = RaftConfig.defaults()
+        RaftConfig drawn = RaftConfig.defaults()
                 .withHeartbeatInterval(Duration.ofMillis(200)) // an idle group costs half as many events
                 .withSnapshotEntries(world.oneOf(List.of(0, 0, 0, 5, 30)))
                 .withKeepEntries(world.oneOf(List.of(2, 5_000)))
                 .withSnapshotPause(Duration.ofMillis(300))
                 .withLeaseReads(world.percent(25));
+        this.config = isOnDisk ? withOftenCommits(drawn) : drawn;
+        this.hasSlowLedgers = isOnDisk && world.percent(50);
+        this.traps = new StoreTraps(this);
         this.whenEmpty = world.percent(60) ? Ledger.WhenEmpty.WRITES : world.oneOf(List.of(Ledger.WhenEmpty.values()));
         world.tell(
                 "group",
@@ -51,6 +59,32 @@ final class Group {
             founders.add(Member.voter("n" + i, "host" + i + ":7000"));
         }
         founders.forEach(member -> replicas.add(new Replica(member, this)));
+        if (isOnDisk) {
+            replicas.forEach(replica -> replica.keepOnDisk(replica.id().equals("n1") || world.percent(75)));
+        }
+    }
+
+    /** A run writes far less than the 1 MiB after which a commit is due. With a long pause, commits come between the snapshots. */
+    private RaftConfig withOftenCommits(RaftConfig drawn) {
+        RaftConfig often = world.percent(70) ? drawn.withSnapshotLogBytes(world.between(200, 1_500)) : drawn;
+        RaftConfig changed = often.withSnapshotPause(Duration.ofMillis(world.oneOf(List.of(300, 300, 2_000, 15_000))))
+                .withKeepEntries(world.percent(70) ? 2 : drawn.keepEntries());
+        world.tell("group", () -> "has snapshotLogBytes " + changed.snapshotLogBytes() + ", snapshotPause " + changed.snapshotPause());
+        return changed;
+    }
+
+    /** Whether members may have a {@link DiskLedger}. */
+    boolean isOnDisk() {
+        return isOnDisk;
+    }
+
+    /** Whether ledgers take time to write their snapshots. */
+    boolean hasSlowLedgers() {
+        return hasSlowLedgers;
+    }
+
+    StoreTraps traps() {
+        return traps;
     }
 
     SimulatedWorld world() {
@@ -98,6 +132,16 @@ final class Group {
         }
     }
 
+    /** A forced cluster goes on after this index. */
+    void forcedAfter(long index) {
+        forcedAfter = index;
+    }
+
+    /** Whether the member may still show the history from before a forced cluster. A slow store makes that last. */
+    boolean mayShowEarlierHistory(Replica replica) {
+        return isOnDisk && forcedAfter > 0 && replica.node().status().appliedIndex() <= forcedAfter;
+    }
+
     List<Replica> replicas() {
         return replicas;
     }
@@ -113,11 +157,11 @@ final class Group {
                         replica -> replica.node().status().leadership().term()));
     }
 
-    void count(Reached what) {
+    void count(Goal what) {
         reached.merge(what, 1L, Long::sum);
     }
 
-    Map<Reached, Long> reached() {
+    Map<Goal, Long> reached() {
         return reached;
     }
 

@@ -4,6 +4,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.StateMachine;
+import io.reactorraft.testkit.SimulatedWorld;
 import java.nio.ByteBuffer;
 import java.util.List;
 import reactor.core.publisher.Flux;
@@ -57,6 +58,11 @@ class Ledger implements StateMachine<Long, Long> {
         return state;
     }
 
+    /** The state, for the query of a read. */
+    Line query() {
+        return state;
+    }
+
     /** The highest index that a state of this ledger has had. A skip takes the state back for a while. */
     long reachedIndex() {
         return reachedIndex;
@@ -88,7 +94,7 @@ class Ledger implements StateMachine<Long, Long> {
             throw new RaftException.Rejected("the ledger refuses command " + command.id());
         }
         if (replica.failsOn(command, entry.index())) {
-            state = state.then(-command.id(), entry.index(), 0);
+            applyHalf(entry);
             throw new IllegalStateException("the ledger fails on command " + command.id());
         }
         state = state.then(command.id(), entry.index(), entry.time().toEpochMilli());
@@ -97,17 +103,46 @@ class Ledger implements StateMachine<Long, Long> {
         return state.hash();
     }
 
+    /** Leaves the trace of a command that fails. */
+    final void applyHalf(Committed<Long> entry) {
+        state = state.then(-entry.command(), entry.index(), 0);
+    }
+
     @Override
     public Flux<ByteBuffer> snapshot() {
-        List<Line> lines = state.all();
-        if (lines.isEmpty() && whenEmpty == WhenEmpty.THROWS) {
+        boolean isEmpty = state.previous() == null;
+        if (isEmpty && whenEmpty == WhenEmpty.THROWS) {
             throw new IllegalStateException("this ledger cannot capture its empty state");
         }
+        Flux<ByteBuffer> content = isEmpty && whenEmpty == WhenEmpty.WRITES_NOTHING ? Flux.empty() : Flux.just(bytesOf(state));
+        return replica.group().hasSlowLedgers() ? aWhile(10).thenMany(content) : content;
+    }
+
+    /** Completes later if this run's ledgers are slow, as work on another thread does. Never completes once the process has died. */
+    final Mono<Void> aWhile(int longPercent) {
+        SimulatedWorld world = replica.group().world();
+        if (!replica.group().hasSlowLedgers()) {
+            return Mono.empty();
+        }
+        return Mono.create(sink -> world.after(Group.nanos(world.between(0, world.percent(longPercent) ? 1_500 : 50)), () -> {
+            if (replica.runs(this)) {
+                sink.success();
+            }
+        }));
+    }
+
+    static ByteBuffer bytesOf(Line state) {
+        List<Line> lines = state.all();
         ByteBuffer bytes =
                 ByteBuffer.allocate(Integer.BYTES + lines.size() * LINE_BYTES).putInt(lines.size());
         lines.forEach(
                 line -> bytes.putLong(line.command()).putLong(line.index()).putLong(line.timeMillis()));
-        return lines.isEmpty() && whenEmpty == WhenEmpty.WRITES_NOTHING ? Flux.empty() : Flux.just(bytes.flip());
+        return bytes.flip();
+    }
+
+    /** Whether these are all the bytes of a state. */
+    static boolean isWhole(ByteBuffer bytes) {
+        return bytes.remaining() >= Integer.BYTES && bytes.remaining() == Integer.BYTES + bytes.getInt(0) * LINE_BYTES;
     }
 
     @Override
@@ -118,7 +153,8 @@ class Ledger implements StateMachine<Long, Long> {
         return snapshot.doOnNext(this::read).then();
     }
 
-    private void read(ByteBuffer bytes) {
+    /** Replaces the state. */
+    final void read(ByteBuffer bytes) {
         state = Line.NONE;
         for (int left = bytes.getInt(); left > 0; left--) {
             state = state.then(bytes.getLong(), bytes.getLong(), bytes.getLong());

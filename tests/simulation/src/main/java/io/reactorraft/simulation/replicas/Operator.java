@@ -67,7 +67,7 @@ final class Operator {
     }
 
     private void look(Replica replica) {
-        if (replica.hasEnded() && world.percent(30)) {
+        if (replica.needsRestart() && world.percent(30)) {
             replica.start();
         }
         haltOf(replica).ifPresent(alarm -> attend(replica, alarm));
@@ -158,7 +158,8 @@ final class Operator {
                         .isPresent();
     }
 
-    private void replace(Replica replica, Replica leader) {
+    /** Lets time pass. */
+    void replace(Replica replica, Replica leader) {
         world.tell("operator", () -> "replaces " + replica.id());
         boolean[] isAnswered = {false};
         replica.expectReplacement();

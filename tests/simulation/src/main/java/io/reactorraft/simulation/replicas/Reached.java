@@ -1,9 +1,7 @@
 package io.reactorraft.simulation.replicas;
 
-import java.util.Locale;
-
 /** What a run has to reach, or it proves nothing. Rare things are demanded of many runs together. */
-public enum Reached {
+public enum Reached implements Goal {
     ACKNOWLEDGED_COMMAND(1, 0),
     ACKNOWLEDGED_COMMAND_OF_A_PART(1, 0),
     LINEARIZABLE_READ(1, 0),
@@ -51,13 +49,13 @@ public enum Reached {
         this.inHundredRuns = inHundredRuns;
     }
 
-    /** How often this has to happen in so many runs. */
+    @Override
     public long leastIn(long runs) {
-        return Math.max(inEachRun * runs, runs < 20 ? 0 : inHundredRuns * runs / 100);
+        return Math.max(inEachRun * runs, Goal.share(inHundredRuns, runs));
     }
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        return Goal.inWords(name());
     }
 }

@@ -3,8 +3,10 @@ package io.reactorraft.simulation.replicas;
 import io.reactorraft.Alarm;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
+import io.reactorraft.SnapshotMeta;
 import io.reactorraft.StateMachine;
 import io.reactorraft.VirtualNode;
+import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.testkit.SimulatedHost;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.util.EnumMap;
@@ -16,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /** One member: its host, the program that is installed there, and the process that runs it. */
 final class Replica {
@@ -28,13 +31,21 @@ final class Replica {
     private SimulatedHost host;
     private boolean isFounder = true;
     private boolean isBeingReplaced;
-    private long replacedNanos = -1;
+    private long forgottenNanos = -1;
+    private long installedAtStart;
     private @Nullable RaftNode<?, ?> node;
     private boolean hasEnded;
     private boolean hasToldOfUndoneWrite;
     private long snapshotWithoutApplication;
     private int version;
     private int history;
+    private boolean isOnDisk;
+    private boolean hasDied;
+    private boolean isBeingStopped;
+    private boolean wasAskedForSnapshot;
+    private boolean isToBeRefused;
+    private @Nullable Throwable failure;
+    private @Nullable SnapshotMarks marks;
     private Runnable onCrash = () -> {};
 
     Replica(Member self, Group group) {
@@ -52,6 +63,10 @@ final class Replica {
         return host;
     }
 
+    Group group() {
+        return group;
+    }
+
     boolean isUp() {
         return node != null && !hasEnded;
     }
@@ -59,6 +74,46 @@ final class Replica {
     /** Whether its node has ended by itself, or was stopped, and waits for a restart. */
     boolean hasEnded() {
         return node != null && hasEnded;
+    }
+
+    /** Whether the operator has to start it. */
+    boolean needsRestart() {
+        return (hasEnded() || hasDied) && !isToBeRefused && !isBeingStopped;
+    }
+
+    /** Whether the ledger belongs to a process that has not crashed. */
+    boolean runs(Ledger ledger) {
+        return node != null && ledgers.containsValue(ledger);
+    }
+
+    /** Whether the next process keeps the application's state on disk. */
+    boolean isOnDisk() {
+        return isOnDisk;
+    }
+
+    void keepOnDisk(boolean onDisk) {
+        isOnDisk = onDisk;
+    }
+
+    /** The store of the latest process, if it has one. */
+    @Nullable
+    DiskLedger store() {
+        return ledgers.get(Machine.APPLICATION) instanceof DiskLedger store ? store : null;
+    }
+
+    Mono<SnapshotMeta> snapshot() {
+        wasAskedForSnapshot = true;
+        return node().snapshot();
+    }
+
+    /** Whether the latest process was. A store then takes full snapshots for the rest of the run. */
+    boolean wasAskedForSnapshot() {
+        return wasAskedForSnapshot;
+    }
+
+    /** Whether a snapshot of the latest process may have failed. */
+    boolean hasUnfinishedSave() {
+        return marks != null && marks.hasUnfinishedSave();
     }
 
     RaftNode<?, ?> node() {
@@ -80,9 +135,12 @@ final class Replica {
                 || (node != null && node.status().alarms().stream().anyMatch(Replica::tellsOfUndoneWrite));
     }
 
-    /** Whether the operator has thrown its disk away since then, and with it all that it knew of its acknowledgements. */
-    boolean wasReplacedSince(long nanos) {
-        return replacedNanos >= nanos;
+    /**
+     * Whether it has lost all that it knew of its acknowledgements since then. The operator has thrown its disk away, or its process has
+     * ended when a leader's snapshot had replaced the log and not yet the state.
+     */
+    boolean hasForgottenSince(long nanos) {
+        return forgottenNanos >= nanos;
     }
 
     static boolean tellsOfUndoneWrite(Alarm alarm) {
@@ -131,7 +189,14 @@ final class Replica {
     /** Starts a process, in place of the one that runs. */
     void start() {
         crash();
-        world.tell(id(), () -> "starts with " + program);
+        world.tell(id(), () -> "starts with " + program + (isOnDisk ? " on disk" : ""));
+        wasAskedForSnapshot = false;
+        failure = null;
+        installedAtStart = host.installedIndex();
+        if (group.isOnDisk()) {
+            marks = new SnapshotMarks(this, group);
+            host.watchSnapshots(marks);
+        }
         group.noteBlankSnapshots();
         if (!ledgers.containsKey(Machine.APPLICATION)) {
             snapshotWithoutApplication = host.snapshotIndex();
@@ -156,28 +221,77 @@ final class Replica {
                 parts);
         node = started;
         hasEnded = false;
-        started.closed().subscribe(ending -> hasEnded = true, this::failed);
+        started.closed().subscribe(ending -> ended(), this::failed);
         started.start().subscribe(nothing -> {}, failure -> {}); // closed() tells why
+    }
+
+    /** Starts a process, waits for its end, and answers why it was refused; null: it was not. The member is down afterwards. */
+    StartRefusedException.@Nullable Kind startToBeRefused(long millis) {
+        isToBeRefused = true;
+        start();
+        boolean[] hasStarted = {false};
+        node().start().subscribe(nothing -> {}, refusal -> {}, () -> hasStarted[0] = true);
+        group.await(millis, () -> hasEnded || hasStarted[0]);
+        crash();
+        isToBeRefused = false;
+        return failure instanceof StartRefusedException refusal && !hasStarted[0] ? refusal.kind() : null;
+    }
+
+    boolean isToBeRefused() {
+        return isToBeRefused;
+    }
+
+    /** Stops the node in order, if it runs. Lets time pass. */
+    void stop() {
+        if (isUp()) {
+            isBeingStopped = group.isOnDisk(); // another process of the old program would spoil a change of programs
+            node().stop().subscribe();
+            group.await(group.config().stopGrace().toMillis(), () -> !isUp());
+            isBeingStopped = false;
+        }
+    }
+
+    private void ended() {
+        hasEnded = true;
+        DiskLedger store = store();
+        if (store != null && store.isOpen()) {
+            world.violation(id() + " has ended, and its store is open");
+        }
     }
 
     private Ledger newLedger(Machine machine) {
         return switch (machine) {
-            case APPLICATION -> new Ledger(this, group.oracle(), group.whenEmpty());
+            case APPLICATION -> isOnDisk ? new DiskLedger(this, group) : new Ledger(this, group.oracle(), group.whenEmpty());
             case FIRST_PART -> new Ledger.FirstPart(this, group.oracle());
             case SECOND_PART -> new Ledger.SecondPart(this, group.oracle());
         };
     }
 
     private void failed(Throwable why) {
-        hasEnded = true;
+        failure = why;
         world.tell(id(), () -> "ends with " + why);
-        if (!SimulatedHost.isSnapshotFault(why) && !isBeingReplaced) {
+        ended();
+        if (!SimulatedHost.isSnapshotFault(why) && !StoreTraps.isOrdered(why) && !isBeingReplaced && !isToBeRefused) {
             world.violation(id() + " has ended without need: " + why);
         }
     }
 
+    /** Crashes, and waits for the operator. */
+    void die() {
+        crash();
+        hasDied = true;
+    }
+
     void crash() {
+        hasDied = false;
         if (node != null) {
+            DiskLedger store = store();
+            if (store != null && store.hasChanges()) {
+                group.count(StoreReached.COMMANDS_LOST_BY_A_CRASH);
+            }
+            if (store != null && host.installedIndex() > Math.max(installedAtStart, node.status().appliedIndex())) {
+                forgottenNanos = world.now();
+            }
             onCrash.run();
             world.tell(id(), () -> "crashes");
             hasToldOfUndoneWrite = hasToldOfUndoneWrite();
@@ -200,11 +314,16 @@ final class Replica {
     /** Its next process has an empty disk, from which it joins the group. */
     void loseDisk() {
         crash();
-        replacedNanos = world.now();
+        forgottenNanos = world.now();
         host = world.newHost(id());
         snapshotWithoutApplication = 0;
         isFounder = false;
         isBeingReplaced = false;
+    }
+
+    /** Its next process runs on this host. It must be down. */
+    void moveTo(SimulatedHost other) {
+        host = other;
     }
 
     /** Its next process is of a forced cluster. */

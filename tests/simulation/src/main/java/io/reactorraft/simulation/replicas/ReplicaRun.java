@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One seed. A group begins without a state machine of the application, and gains that and two parts by rolling restarts. Faults and
- * commands that fail come before, during and after these upgrades.
+ * commands that fail come before, during and after these upgrades. Whatever only {@link Mode#ON_DISK} has draws no random number in the
+ * other mode.
  */
 public final class ReplicaRun {
     private final SimulatedWorld world;
@@ -31,12 +32,12 @@ public final class ReplicaRun {
     public record Result(
             long events,
             long digest,
-            Map<Reached, Long> reached,
+            Map<Goal, Long> reached,
             @Nullable String violation) {}
 
-    private ReplicaRun(SimulatedWorld world) {
+    private ReplicaRun(SimulatedWorld world, Mode mode) {
         this.world = world;
-        this.group = new Group(world);
+        this.group = new Group(world, mode);
         Absences absences = new Absences(group);
         this.clients = new Clients(group);
         this.operator = new Operator(group, absences);
@@ -45,23 +46,35 @@ public final class ReplicaRun {
     }
 
     /** Runs the seed on the caller's thread. {@code story} is told every step; null: nobody is. */
-    public static Result run(long seed, @Nullable Consumer<String> story) {
-        ReplicaRun run = new ReplicaRun(new SimulatedWorld(seed, story));
-        run.play();
-        SimulationReport report = run.world.report(seed);
-        String wrongState = run.group.oracle().wrongState(); // it comes first: it may be the cause of the rest
+    public static Result run(Mode mode, long seed, @Nullable Consumer<String> story) {
+        try (SimulatedWorld world = new SimulatedWorld(seed, story)) {
+            ReplicaRun run = new ReplicaRun(world, mode);
+            run.play();
+            Result result = run.result(seed);
+            run.group.replicas().stream().filter(replica -> replica.store() != null).forEach(Replica::crash);
+            return result;
+        }
+    }
+
+    private Result result(long seed) {
+        SimulationReport report = world.report(seed);
+        String wrongState = group.oracle().wrongState(); // it comes first: it may be the cause of the rest
         return new Result(
                 report.events(),
                 report.digest(),
-                Map.copyOf(run.group.reached()),
+                Map.copyOf(group.reached()),
                 wrongState == null ? report.violation() : wrongState);
     }
 
     private void play() {
         boolean electsOnly = world.percent(55);
         Set<Machine> first = electsOnly ? Set.of() : Set.of(Machine.FIRST_PART);
+        if (group.isOnDisk() && world.percent(35)) {
+            first = electsOnly ? EnumSet.of(Machine.APPLICATION) : EnumSet.of(Machine.APPLICATION, Machine.FIRST_PART);
+        } else {
+            group.count(electsOnly ? Reached.BEGAN_WITH_ELECTIONS_ONLY : Reached.BEGAN_WITH_A_PART_ONLY);
+        }
         found(first);
-        group.count(electsOnly ? Reached.BEGAN_WITH_ELECTIONS_ONLY : Reached.BEGAN_WITH_A_PART_ONLY);
         List<Machine> missing = new ArrayList<>(List.of(Machine.values()));
         missing.removeAll(first);
         while (!missing.isEmpty() && !world.hasEnded()) {
@@ -81,6 +94,13 @@ public final class ReplicaRun {
                 faults::failingCommand,
                 faults::any,
                 faults::any));
+        if (group.isOnDisk()) {
+            StoreChores chores = new StoreChores(group, clients, faults);
+            steps.addAll(List.of(chores::changeOver, chores::mixUp, chores::fallBehind));
+            if (group.replicas().stream().anyMatch(replica -> !replica.isOnDisk())) {
+                group.count(StoreReached.ORDINARY_MEMBER_BESIDE_A_STORE);
+            }
+        }
         if (world.percent(5)) {
             steps.add(faults::flood);
         }
@@ -101,11 +121,17 @@ public final class ReplicaRun {
         group.replicas().forEach(replica -> replica.install(machines));
         group.replicas().forEach(Replica::start);
         subscribers.begin();
+        if (group.isOnDisk()) { // the first start may crash, too
+            group.traps().turn(true);
+            operator.begin();
+        }
         if (!group.await(30_000, () -> group.leader().isPresent())) {
             world.violation("the first members elect no leader");
         }
         clients.begin();
-        operator.begin();
+        if (!group.isOnDisk()) {
+            operator.begin();
+        }
         faults.pass(world.between(0, 1_000));
     }
 
@@ -116,8 +142,7 @@ public final class ReplicaRun {
             faults.pass(world.between(0, 800));
             Replica replica = waiting.remove((int) world.between(0, waiting.size() - 1L));
             if (replica.isUp() && world.percent(50)) {
-                replica.node().stop().subscribe();
-                group.await(group.config().stopGrace().toMillis(), () -> !replica.isUp());
+                replica.stop();
             }
             replica.install(machines);
             replica.start();

@@ -115,7 +115,7 @@ final class Subscribers {
         Consumer<Line> linearizable = group.oracle().read(replica.id(), machine);
         Door.of(replica.node(), machine)
                 .readAt()
-                .apply(StreamOracle.ledger(replica, machine)::state)
+                .apply(StreamOracle.ledger(replica, machine)::query)
                 .doOnNext(read -> linearizable.accept(read.value()))
                 .map(read -> oracle.positioned(replica, machine, read, Reached.STREAM_FROM_A_READ))
                 .subscribe(then, this::failed);
@@ -145,7 +145,7 @@ final class Subscribers {
 
     private void readAtLeast(Replica replica, Bookmark least) {
         Machine machine = least.machine();
-        if (!replica.isUp() || !replica.ledgers().containsKey(machine)) {
+        if (!replica.isUp() || !replica.ledgers().containsKey(machine) || group.mayShowEarlierHistory(replica)) {
             return;
         }
         if (least.history() == replica.history()
@@ -154,7 +154,7 @@ final class Subscribers {
         }
         Door.of(replica.node(), machine)
                 .readAtLeast()
-                .apply(least.position(), StreamOracle.ledger(replica, machine)::state)
+                .apply(least.position(), StreamOracle.ledger(replica, machine)::query)
                 .map(read -> oracle.positioned(replica, machine, read, Reached.STREAM_FROM_A_READ))
                 .doOnNext(read -> oracle.readAtLeast(replica, least, read))
                 .subscribe(bookmarks::add, why -> {

@@ -10,6 +10,13 @@
  *   Operator       reads alarms, and does what the manual says: skip, restart, replace
  *   Group          the members, each a Replica whose state machines are Ledgers
  *   Oracle         compares all states, results and reads with the CommittedLog
+ *
+ *   With state on disk (Mode):
+ *   DiskLedger     a Ledger in a store, which reports calls that the contract forbids
+ *   StoreTraps     crashes at each CrashPoint, and I/O errors
+ *   SnapshotMarks  judges thin and full snapshots
+ *   StoreChores    changes the kind of a member's state machine, and mixes up its files
+ *   StoreEnding    no copy of the state stays, and a restart applies nothing again
  * </pre>
  */
 @NullMarked
