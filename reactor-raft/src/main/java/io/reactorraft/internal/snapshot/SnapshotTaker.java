@@ -338,6 +338,7 @@ public final class SnapshotTaker {
                 .subscribe(
                         snapshot -> {
                             kinds.attempts(mine.isFull).forgetFailures();
+                            kinds.attempts(false).forgetFailures(); // a full snapshot shortens the log, too
                             long took = node.nanoTime() - begun;
                             report(snapshot, took);
                             node.record(Metric.SNAPSHOT_SAVE_DURATION, took);
