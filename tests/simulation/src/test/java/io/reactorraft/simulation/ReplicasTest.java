@@ -62,6 +62,12 @@ class ReplicasTest {
         assertThat(out.toString()).containsPattern("seeds 1, events \\d+, violations 0");
     }
 
+    /** Thin snapshots fail several times, and then only full ones are taken. Their alarm has to go all the same. */
+    @Test
+    void aSeedWithStateOnDiskThatOnceFailedIsClean() {
+        assertThat(ReplicaRun.run(Mode.ON_DISK, 21, null).violation()).isNull();
+    }
+
     @ParameterizedTest
     @CsvSource({"A01, twice|half the effect", "A02, was not named|half the effect", "A03, lost in silence"})
     void aSeededBugOfSkipIsNoticed(String bug, String violation) {

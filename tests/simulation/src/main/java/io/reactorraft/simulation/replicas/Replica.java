@@ -1,5 +1,6 @@
 package io.reactorraft.simulation.replicas;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
@@ -41,6 +42,7 @@ final class Replica {
     private int history;
     private boolean isOnDisk;
     private boolean hasDied;
+    private boolean failsOnSkipped;
     private boolean isBeingStopped;
     private boolean wasAskedForSnapshot;
     private boolean isToBeRefused;
@@ -176,6 +178,9 @@ final class Replica {
     }
 
     boolean failsOn(Command command, long index) {
+        if (failsOnSkipped && group.log().undoneAt(index) != CommittedLog.NEVER) {
+            return true;
+        }
         return command.failsOn().contains(id()) && !corrected.contains(index);
     }
 
@@ -289,7 +294,7 @@ final class Replica {
             if (store != null && store.hasChanges()) {
                 group.count(StoreReached.COMMANDS_LOST_BY_A_CRASH);
             }
-            if (store != null && host.installedIndex() > Math.max(installedAtStart, node.status().appliedIndex())) {
+            if (store != null && host.installedIndex() > installedAtStart && isStoreBefore(host.installedIndex())) {
                 forgottenNanos = world.now();
             }
             onCrash.run();
@@ -300,6 +305,11 @@ final class Replica {
         }
     }
 
+    private boolean isStoreBefore(long index) {
+        ByteString note = FileImage.of(host.dataDir()).note();
+        return note == null || DiskLedger.endOf(note).getIndex() < index;
+    }
+
     /** The group is asked to give up this member's disk, so its node may be refused and end. */
     void expectReplacement() {
         isBeingReplaced = true;
@@ -307,6 +317,8 @@ final class Replica {
 
     /** Starts it on an empty disk, from which it joins the group. */
     void startEmpty() {
+        // The first replacement may have committed a skipped entry while it read the log, and the next one would do so again.
+        failsOnSkipped = group.isOnDisk() && !isFounder;
         loseDisk();
         start();
     }
