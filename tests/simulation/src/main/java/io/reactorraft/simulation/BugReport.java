@@ -122,7 +122,12 @@ final class BugReport {
 
     private void table(StringBuilder text) {
         List<String> suites = Stream.concat(
-                        Stream.of(BugResult.UNIT_TESTS, BugResult.SCRIPTS, BugResult.REPLICAS, BugResult.DISK, BugResult.DEPLOYMENT),
+                        Stream.of(
+                                BugResult.UNIT_TESTS,
+                                BugResult.SCRIPTS,
+                                BugResult.REPLICAS,
+                                BugResult.DISK,
+                                BugResult.DEPLOYMENT),
                         Trials.all().stream().map(Trials::toString))
                 .toList();
         text.append("\n| | the bug | ").append(String.join(" | ", suites)).append(" |\n|---|---|");

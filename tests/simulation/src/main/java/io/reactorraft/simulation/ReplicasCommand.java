@@ -76,7 +76,8 @@ final class ReplicasCommand implements Callable<Integer> {
         } else {
             violations++;
             out.println("seed " + seed + ": " + violation);
-            out.println("  replay: " + SimulationMain.REPLAY + "replicas " + (onDisk ? "--on-disk " : "") + "--tell --seeds " + seed);
+            out.println("  replay: " + SimulationMain.REPLAY + "replicas " + (onDisk ? "--on-disk " : "")
+                    + "--tell --seeds " + seed);
         }
     }
 

@@ -33,7 +33,9 @@ class ReplicasTest {
     void withStateOnDiskNothingIsViolatedAndAllIsReached() {
         int seeds = Campaigns.areFull() ? 2_000 : Campaigns.share(40, 10);
 
-        assertThat(run("replicas", "--on-disk", "--seeds", "1.." + seeds)).as("%s", out).isZero();
+        assertThat(run("replicas", "--on-disk", "--seeds", "1.." + seeds))
+                .as("%s", out)
+                .isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
     }
 
@@ -68,8 +70,14 @@ class ReplicasTest {
         assertThat(ReplicaRun.run(Mode.ON_DISK, 21, null).violation()).isNull();
     }
 
+    @Test
+    void aSkipThatAppliesCommandsTwiceIsNoticed() {
+        isNoticed("A01", "twice|half the effect");
+    }
+
+    @FullCampaign
     @ParameterizedTest
-    @CsvSource({"A01, twice|half the effect", "A02, was not named|half the effect", "A03, lost in silence"})
+    @CsvSource({"A02, was not named|half the effect", "A03, lost in silence"})
     void aSeededBugOfSkipIsNoticed(String bug, String violation) {
         isNoticed(bug, violation);
     }

@@ -104,7 +104,8 @@ final class DiskLedger extends Ledger implements DiskStateMachine<Long, Long> {
         CrashPoint after = passBeforeOpen();
         wasOpened = true;
         mayFail(StoreReached.IO_ERROR_IN_OPEN, 1);
-        ByteBuffer lines = ByteBuffer.wrap(Files.exists(linesFile) ? Files.readAllBytes(linesFile) : new byte[Integer.BYTES]);
+        ByteBuffer lines =
+                ByteBuffer.wrap(Files.exists(linesFile) ? Files.readAllBytes(linesFile) : new byte[Integer.BYTES]);
         if (!isWhole(lines)) {
             throw new IOException("the lines of the store are torn");
         }
@@ -138,8 +139,12 @@ final class DiskLedger extends Ledger implements DiskStateMachine<Long, Long> {
     /** The store is not called while its files are deleted. So this crash comes afterwards, and brings some of them back. */
     private FileImage halfEmptied(FileImage emptied) {
         long left = world.between(1, 3);
-        return emptied.with(FileImage.NOTE, left == 1 ? null : filesWhenClosed.files().get(FileImage.NOTE))
-                .with(FileImage.LINES, left == 2 ? null : filesWhenClosed.files().get(FileImage.LINES));
+        return emptied.with(
+                        FileImage.NOTE,
+                        left == 1 ? null : filesWhenClosed.files().get(FileImage.NOTE))
+                .with(
+                        FileImage.LINES,
+                        left == 2 ? null : filesWhenClosed.files().get(FileImage.LINES));
     }
 
     private void countOpen(CrashPoint after) {
@@ -279,12 +284,15 @@ final class DiskLedger extends Ledger implements DiskStateMachine<Long, Long> {
             readers -= hasEnded[0] ? 0 : 1;
             hasEnded[0] = true;
         };
-        return super.snapshot().concatWith(aWhile(40).then(lastRead)).doOnTerminate(end).doOnCancel(() -> {
-            if (!hasEnded[0] && isAlive()) {
-                group.count(StoreReached.SNAPSHOT_CANCELLED);
-            }
-            end.run();
-        });
+        return super.snapshot()
+                .concatWith(aWhile(40).then(lastRead))
+                .doOnTerminate(end)
+                .doOnCancel(() -> {
+                    if (!hasEnded[0] && isAlive()) {
+                        group.count(StoreReached.SNAPSHOT_CANCELLED);
+                    }
+                    end.run();
+                });
     }
 
     @Override

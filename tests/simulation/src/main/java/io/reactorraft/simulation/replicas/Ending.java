@@ -160,8 +160,8 @@ final class Ending {
     /** Only the member that gave an answer has to raise the alarm, and cannot once it has forgotten the answer. */
     private boolean isForgotten(Oracle.Source source) {
         return group.replicas().stream()
-                .anyMatch(
-                        replica -> source.members().contains(replica.id()) && replica.hasForgottenSince(source.nanos()));
+                .anyMatch(replica ->
+                        source.members().contains(replica.id()) && replica.hasForgottenSince(source.nanos()));
     }
 
     private static Line stateOf(Replica replica, Machine machine) {

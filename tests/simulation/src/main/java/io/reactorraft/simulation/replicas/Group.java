@@ -69,7 +69,10 @@ final class Group {
         RaftConfig often = world.percent(70) ? drawn.withSnapshotLogBytes(world.between(200, 1_500)) : drawn;
         RaftConfig changed = often.withSnapshotPause(Duration.ofMillis(world.oneOf(List.of(300, 300, 2_000, 15_000))))
                 .withKeepEntries(world.percent(70) ? 2 : drawn.keepEntries());
-        world.tell("group", () -> "has snapshotLogBytes " + changed.snapshotLogBytes() + ", snapshotPause " + changed.snapshotPause());
+        world.tell(
+                "group",
+                () -> "has snapshotLogBytes " + changed.snapshotLogBytes() + ", snapshotPause "
+                        + changed.snapshotPause());
         return changed;
     }
 

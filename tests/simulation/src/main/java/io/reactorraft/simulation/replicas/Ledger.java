@@ -114,7 +114,8 @@ class Ledger implements StateMachine<Long, Long> {
         if (isEmpty && whenEmpty == WhenEmpty.THROWS) {
             throw new IllegalStateException("this ledger cannot capture its empty state");
         }
-        Flux<ByteBuffer> content = isEmpty && whenEmpty == WhenEmpty.WRITES_NOTHING ? Flux.empty() : Flux.just(bytesOf(state));
+        Flux<ByteBuffer> content =
+                isEmpty && whenEmpty == WhenEmpty.WRITES_NOTHING ? Flux.empty() : Flux.just(bytesOf(state));
         return replica.group().hasSlowLedgers() ? aWhile(10).thenMany(content) : content;
     }
 
@@ -124,11 +125,12 @@ class Ledger implements StateMachine<Long, Long> {
         if (!replica.group().hasSlowLedgers()) {
             return Mono.empty();
         }
-        return Mono.create(sink -> world.after(Group.nanos(world.between(0, world.percent(longPercent) ? 1_500 : 50)), () -> {
-            if (replica.runs(this)) {
-                sink.success();
-            }
-        }));
+        return Mono.create(sink ->
+                world.after(Group.nanos(world.between(0, world.percent(longPercent) ? 1_500 : 50)), () -> {
+                    if (replica.runs(this)) {
+                        sink.success();
+                    }
+                }));
     }
 
     static ByteBuffer bytesOf(Line state) {

@@ -266,7 +266,8 @@ final class Replica {
 
     private Ledger newLedger(Machine machine) {
         return switch (machine) {
-            case APPLICATION -> isOnDisk ? new DiskLedger(this, group) : new Ledger(this, group.oracle(), group.whenEmpty());
+            case APPLICATION ->
+                isOnDisk ? new DiskLedger(this, group) : new Ledger(this, group.oracle(), group.whenEmpty());
             case FIRST_PART -> new Ledger.FirstPart(this, group.oracle());
             case SECOND_PART -> new Ledger.SecondPart(this, group.oracle());
         };
@@ -317,7 +318,8 @@ final class Replica {
 
     /** Starts it on an empty disk, from which it joins the group. */
     void startEmpty() {
-        // The first replacement may have committed a skipped entry while it read the log, and the next one would do so again.
+        // The first replacement may have committed a skipped entry while it read the log, and the next one would do so
+        // again.
         failsOnSkipped = group.isOnDisk() && !isFounder;
         loseDisk();
         start();

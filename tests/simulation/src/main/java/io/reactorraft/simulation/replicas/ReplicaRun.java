@@ -51,7 +51,9 @@ public final class ReplicaRun {
             ReplicaRun run = new ReplicaRun(world, mode);
             run.play();
             Result result = run.result(seed);
-            run.group.replicas().stream().filter(replica -> replica.store() != null).forEach(Replica::crash);
+            run.group.replicas().stream()
+                    .filter(replica -> replica.store() != null)
+                    .forEach(Replica::crash);
             return result;
         }
     }

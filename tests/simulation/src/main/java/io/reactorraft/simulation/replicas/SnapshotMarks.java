@@ -60,7 +60,8 @@ final class SnapshotMarks implements Consumer<SnapshotStep> {
             group.count(StoreReached.THIN_MARK);
         } else if (isLeaders && replica.store() != null) {
             group.count(StoreReached.LEADERS_SNAPSHOT_INTO_A_STORE);
-        } else if (isLeaders && group.leader().filter(leader -> leader.store() != null).isPresent()) {
+        } else if (isLeaders
+                && group.leader().filter(leader -> leader.store() != null).isPresent()) {
             group.count(StoreReached.STORES_SNAPSHOT_INTO_AN_ORDINARY_STATE_MACHINE);
         } else if (!isLeaders && wasThin && !replica.wasAskedForSnapshot()) {
             group.count(StoreReached.FULL_SNAPSHOT_FOR_A_FOLLOWER);
@@ -73,7 +74,9 @@ final class SnapshotMarks implements Consumer<SnapshotStep> {
         ByteString note = FileImage.of(replica.host().dataDir()).note();
         if (note == null || DiskLedger.endOf(note).getIndex() < mark.getIndex()) {
             world.violation(replica.id() + " marks a thin snapshot at index " + mark.getIndex() + ", and its store "
-                    + (note == null ? "has no note" : "ends at index " + DiskLedger.endOf(note).getIndex()));
+                    + (note == null
+                            ? "has no note"
+                            : "ends at index " + DiskLedger.endOf(note).getIndex()));
         }
     }
 }

@@ -45,7 +45,10 @@ final class StoreChores {
         // A failed snapshot closes the way back, and so does a restart in between.
         boolean mayBeThin = replica.hasUnfinishedSave() || !replica.wasAskedForSnapshot();
         if (!mayBeThin || !SnapshotMarks.isThin(replica.host().snapshotMark())) {
-            group.count(replica.isOnDisk() ? StoreReached.CHANGE_TO_AN_ORDINARY_STATE_MACHINE : StoreReached.CHANGE_TO_A_STORE);
+            group.count(
+                    replica.isOnDisk()
+                            ? StoreReached.CHANGE_TO_AN_ORDINARY_STATE_MACHINE
+                            : StoreReached.CHANGE_TO_A_STORE);
             replica.keepOnDisk(!replica.isOnDisk());
         }
         replica.start();
@@ -78,7 +81,9 @@ final class StoreChores {
     /** The log grows in the time to come. */
     private void writeBursts(int entries, long pauseMillis) {
         for (int burst = 1; burst <= BURSTS; burst++) {
-            world.after(Group.nanos(burst * pauseMillis), () -> group.leader().ifPresent(leader -> clients.fill(leader, entries)));
+            world.after(
+                    Group.nanos(burst * pauseMillis),
+                    () -> group.leader().ifPresent(leader -> clients.fill(leader, entries)));
         }
     }
 
@@ -130,12 +135,13 @@ final class StoreChores {
                 FileImage left = world.percent(50) ? withoutNote : withoutNote.with(FileImage.LINES, null);
                 behind(replica, left, StoreReached.REFUSED_MISSING_STORE);
             }
-            case 3 -> group.replicas().stream()
-                    .filter(other -> !other.equals(replica))
-                    .map(StoreChores::filesOf)
-                    .filter(files -> files.note() != null)
-                    .findFirst()
-                    .ifPresent(files -> refused(replica, files, Kind.FOREIGN, StoreReached.REFUSED_FOREIGN_STORE));
+            case 3 ->
+                group.replicas().stream()
+                        .filter(other -> !other.equals(replica))
+                        .map(StoreChores::filesOf)
+                        .filter(files -> files.note() != null)
+                        .findFirst()
+                        .ifPresent(files -> refused(replica, files, Kind.FOREIGN, StoreReached.REFUSED_FOREIGN_STORE));
             case 4 -> {
                 byte[] note = Objects.requireNonNull(own.note()).toByteArray();
                 note[(int) world.between(0, note.length - 1L)] ^= (byte) (1 << world.between(0, 7));
@@ -156,7 +162,8 @@ final class StoreChores {
     private void behind(Replica replica, FileImage files, StoreReached refusal) {
         SnapshotMetadata mark = replica.host().snapshotMark();
         ByteString note = files.note();
-        if (SnapshotMarks.isThin(mark) && (note == null || DiskLedger.endOf(note).getIndex() < mark.getIndex())) {
+        if (SnapshotMarks.isThin(mark)
+                && (note == null || DiskLedger.endOf(note).getIndex() < mark.getIndex())) {
             refused(replica, files, Kind.DAMAGED, refusal);
         } else if (!files.equals(filesOf(replica))) {
             world.tell(replica.id(), () -> "goes on with a missing or older store");

@@ -71,7 +71,8 @@ final class StoreEnding {
             return;
         }
         if (after.firstAppliedIndex() <= applied) {
-            world.violation(replica.id() + " applies index " + after.firstAppliedIndex() + " again after an orderly stop at index " + applied);
+            world.violation(replica.id() + " applies index " + after.firstAppliedIndex()
+                    + " again after an orderly stop at index " + applied);
         }
         group.count(StoreReached.RESTART_THAT_APPLIES_NOTHING_AGAIN);
     }
