@@ -60,7 +60,8 @@ class StateOnDiskInTheKitTest {
             directories.add(directory);
             Path opened = directory.resolve("counter");
             file = opened;
-            ByteBuffer bytes = ByteBuffer.wrap(Files.exists(opened) ? Files.readAllBytes(opened) : new byte[Long.BYTES]);
+            ByteBuffer bytes =
+                    ByteBuffer.wrap(Files.exists(opened) ? Files.readAllBytes(opened) : new byte[Long.BYTES]);
             value = bytes.getLong();
             committed = value;
             note = new byte[bytes.remaining()];
@@ -85,7 +86,9 @@ class StateOnDiskInTheKitTest {
             committed = value;
             ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + note.length).putLong(value);
             try {
-                Files.write(Objects.requireNonNull(file, "the store is closed"), bytes.put(note).array());
+                Files.write(
+                        Objects.requireNonNull(file, "the store is closed"),
+                        bytes.put(note).array());
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
@@ -226,7 +229,12 @@ class StateOnDiskInTheKitTest {
             SimulatedHost host = world.newHost("n1");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> host.boot(
-                            ALONE, List.of(ALONE), List.of(), RaftConfig.defaults(), new Counter(), Map.of("files", new FileCounter())))
+                            ALONE,
+                            List.of(ALONE),
+                            List.of(),
+                            RaftConfig.defaults(),
+                            new Counter(),
+                            Map.of("files", new FileCounter())))
                     .withMessageContaining("DiskStateMachine");
         }
     }
@@ -242,7 +250,8 @@ class StateOnDiskInTheKitTest {
                 new InMemoryNetwork(none, 1).transport(),
                 new InMemoryLogStore(),
                 new InMemorySnapshotStore());
-        VirtualNode.Clockwork clockwork = new VirtualNode.Clockwork(none, none, none, InstantSource.system(), () -> 0, 1);
+        VirtualNode.Clockwork clockwork =
+                new VirtualNode.Clockwork(none, none, none, InstantSource.system(), () -> 0, 1);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> VirtualNode.create(place, new FileCounter(), clockwork))
