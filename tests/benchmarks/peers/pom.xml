@@ -34,6 +34,22 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The contender of Reactor Raft on RocksDB takes the library from benchmarks.jar. -->
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>raft-test-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>

@@ -11,11 +11,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
-import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
-import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
@@ -29,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.IntStream;
 import org.rocksdb.NativeLibraryLoader;
 
 /**
@@ -37,9 +33,6 @@ import org.rocksdb.NativeLibraryLoader;
  * for many groups, so each group has a RocksDB of its own. It takes no snapshots.
  */
 public final class SofaJRaftGroups implements GroupMember {
-    /** The default of 32 limits the entries of one fsync. */
-    private static final int APPLY_BATCH = Integer.getInteger("jraft.applyBatch", 256);
-
     /**
      * A heartbeat comes ten times as often. One group has the default of a second, which is also ours. A hundred groups get ten seconds,
      * because their heartbeats alone would keep two cores busy, and they would keep losing their leaders.
@@ -64,11 +57,9 @@ public final class SofaJRaftGroups implements GroupMember {
         System.setProperty("logging.path", place.data().toString());
         NativeLibraryLoader.getInstance().loadLibrary(place.data().toString());
         divideWriteBuffer();
-        peers = IntStream.range(0, Place.MEMBERS)
-                .mapToObj(member -> new PeerId(Place.HOST, place.port(member, 0)))
-                .toList();
+        peers = SofaJRaft.peers(place);
         PeerId self = peers.get(place.index());
-        RpcServer server = serverOnLoopback(self);
+        RpcServer server = SofaJRaft.serverOnLoopback(self);
         FixedThreadsExecutorGroup senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 Runtime.getRuntime().availableProcessors(), "senders", MAX_TASKS_OF_A_SENDER, true);
         for (int group = 0; group < groups; group++) {
@@ -82,15 +73,6 @@ public final class SofaJRaftGroups implements GroupMember {
         }
     }
 
-    /** The library's own factory would listen on all interfaces. */
-    private static RpcServer serverOnLoopback(PeerId self) {
-        RpcFactoryHelper.rpcFactory().ensurePipeline();
-        RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(Place.HOST, self.getPort(), true));
-        RaftRpcServerFactory.addRaftRequestProcessors(server);
-        server.init(null);
-        return server;
-    }
-
     private void divideWriteBuffer() {
         var family = StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions();
         family.setWriteBufferSize(Math.max(MIN_WRITE_BUFFER_BYTES, family.writeBufferSize() / groups));
@@ -98,10 +80,8 @@ public final class SofaJRaftGroups implements GroupMember {
     }
 
     private NodeOptions options(Path directory) {
-        NodeOptions options = new NodeOptions();
+        NodeOptions options = SofaJRaft.options(directory);
         options.setInitialConf(new Configuration(peers));
-        options.setLogUri(directory.resolve("log").toString());
-        options.setRaftMetaUri(directory.resolve("meta").toString());
         options.setElectionTimeoutMs(ELECTION_MILLIS);
         options.setSharedElectionTimer(true);
         options.setSharedVoteTimer(true);
@@ -111,9 +91,6 @@ public final class SofaJRaftGroups implements GroupMember {
         options.setRpcProcessorThreadPoolSize(
                 Math.max(MIN_RPC_THREADS, options.getRpcProcessorThreadPoolSize() / groups));
         RaftOptions raft = options.getRaftOptions();
-        raft.setSync(true);
-        raft.setOpenStatistics(false);
-        raft.setApplyBatch(APPLY_BATCH);
         raft.setDisruptorBufferSize(
                 Math.max(MIN_RING_SLOTS, Integer.highestOneBit(raft.getDisruptorBufferSize() / groups)));
         return options;
@@ -127,13 +104,7 @@ public final class SofaJRaftGroups implements GroupMember {
     @Override
     public CompletionStage<?> write(int group, byte[] command) {
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
-        nodes.get(group).apply(new Task(ByteBuffer.wrap(command), status -> {
-            if (status.isOk()) {
-                applied.complete(true);
-            } else {
-                applied.completeExceptionally(new IOException(status.toString()));
-            }
-        }));
+        nodes.get(group).apply(new Task(ByteBuffer.wrap(command), SofaJRaft.completing(applied)));
         return applied;
     }
 

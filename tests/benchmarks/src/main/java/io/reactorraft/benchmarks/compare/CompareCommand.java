@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks.compare;
 
+import io.reactorraft.benchmarks.load.ContenderMain;
 import io.reactorraft.benchmarks.load.GroupMember;
 import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.load.ResultLine;
@@ -42,7 +43,7 @@ import picocli.CommandLine.Spec;
             "All contenders run at once, with three members or one database each. Only one has load at a time. Each ratio is the median of neighbouring "
                     + "turns, with the range of the middle three fifths. Build the other systems with 'mvn -Dquick -Ppeers package'.",
             "",
-            "The contenders of the subject groups run one after the other.",
+            "The contenders of the subjects groups and disk run one after the other.",
             ""
         })
 public final class CompareCommand implements Callable<Integer> {
@@ -51,6 +52,8 @@ public final class CompareCommand implements Callable<Integer> {
     private static final int MAX_SECONDS = 3600;
     /** The loads alternate during the warm-up, so that the compiler sees all of them early. */
     private static final int WARM_PASSES = 3;
+    /** About a fifth of what lies between two compactions of the log, so that the restarts come at all distances from one. */
+    private static final int WRITES_BEFORE_A_RESTART = 50_000;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -102,6 +105,19 @@ public final class CompareCommand implements Callable<Integer> {
     private double idle = 10;
 
     @Option(
+            names = "--state",
+            paramLabel = "MIB",
+            description = "For the subject disk: the size of all keys and values (default: ${DEFAULT-VALUE}).")
+    private int state = 128;
+
+    @Option(
+            names = "--restarts",
+            paramLabel = "N",
+            description =
+                    "For the subject disk: the restarts after SIGKILL, those after a stop, and the joins (default: ${DEFAULT-VALUE} of each).")
+    private int restarts = 3;
+
+    @Option(
             names = "--delay",
             split = ",",
             paramLabel = "MS",
@@ -133,6 +149,7 @@ public final class CompareCommand implements Callable<Integer> {
     private final PrintStream out;
     private final PrintStream progress;
     private final List<ResultLine> results = new ArrayList<>();
+    private final List<ResultLine> times = new ArrayList<>();
     private @Nullable PacketDelay network;
 
     public CompareCommand(PrintStream out, PrintStream progress) {
@@ -151,6 +168,10 @@ public final class CompareCommand implements Callable<Integer> {
                 groups >= 1 && groups <= GroupsCommand.MAX_GROUPS,
                 "--groups must be 1 to " + GroupsCommand.MAX_GROUPS + ", got " + groups);
         require(idle >= 0.1 && idle <= MAX_SECONDS, "--idle must be 0.1 to " + MAX_SECONDS + " seconds, got " + idle);
+        require(restarts >= 0 && restarts <= MAX_TURNS, "--restarts must be 0 to " + MAX_TURNS + ", got " + restarts);
+        require(
+                state >= 1 && state <= RunningStores.MAX_MEBIBYTES,
+                "--state must be 1 to " + RunningStores.MAX_MEBIBYTES + " MiB, got " + state);
         for (double delay : delays) {
             require(
                     delay >= 0 && delay <= MAX_DELAY_MILLIS,
@@ -172,6 +193,10 @@ public final class CompareCommand implements Callable<Integer> {
         } else if (subject == Subject.GROUPS) {
             for (Entrant entrant : entrants) {
                 measureGroups(entrant, loads);
+            }
+        } else if (subject == Subject.DISK) {
+            for (Entrant entrant : entrants) {
+                measureDisk(entrant, loads);
             }
         } else {
             measureWarm(entrants, loads);
@@ -202,7 +227,7 @@ public final class CompareCommand implements Callable<Integer> {
                 : names.stream().distinct().map(this::entrant).toList();
         for (Entrant entrant : entrants) {
             require(
-                    !entrant.isPeer() || Files.isRegularFile(peers),
+                    !entrant.needsPeers() || Files.isRegularFile(peers),
                     entrant.name() + " needs " + peers
                             + ": build it with 'mvn -Dquick -Ppeers package', or name it with --peers");
         }
@@ -231,11 +256,7 @@ public final class CompareCommand implements Callable<Integer> {
             for (Entrant entrant : entrants) {
                 progress.println(entrant.name() + " starts and warms up");
                 RunningSystem system = start(entrant, JavaCommand.withFlags(), scope);
-                for (int pass = 0; pass < WARM_PASSES; pass++) {
-                    for (Load load : loads) {
-                        system.turn(load, duration(warm / WARM_PASSES / loads.size()));
-                    }
-                }
+                warmUp(system, loads);
                 systems.add(system);
             }
             Random order = new Random(1);
@@ -247,6 +268,48 @@ public final class CompareCommand implements Callable<Integer> {
                 }
             }
         }
+    }
+
+    /**
+     * A system runs alone, because RocksDB compacts long after the writes, and would do so in another system's turns. The restarts come
+     * after the writes, because a member that has restarted is cold.
+     */
+    private void measureDisk(Entrant entrant, List<Load> loads) throws InterruptedException, IOException {
+        try (RunScope scope = new RunScope()) {
+            progress.println(entrant.name() + " starts and warms up");
+            RunningSystem system = start(entrant, JavaCommand.withFlags(), scope);
+            RunningStores stores = new RunningStores(system);
+            stores.fill();
+            warmUp(system, loads);
+            for (double delay : delays) {
+                delay(delay);
+                for (int turn = 0; turn < turns; turn++) {
+                    takeTurns(List.of(system), loads, delay);
+                }
+            }
+            delay(0);
+            for (int turn = 0; turn < 2 * restarts; turn++) {
+                noteTime(stores.restart(turn % 2 == 1, WRITES_BEFORE_A_RESTART));
+            }
+            for (int turn = 0; turn < restarts; turn++) {
+                noteTime(stores.join());
+                stores.verify();
+                stores.removeNewMember();
+            }
+        }
+    }
+
+    private void warmUp(RunningSystem system, List<Load> loads) throws InterruptedException {
+        for (int pass = 0; pass < WARM_PASSES; pass++) {
+            for (Load load : loads) {
+                system.turn(load, duration(warm / WARM_PASSES / loads.size()));
+            }
+        }
+    }
+
+    private void noteTime(ResultLine line) {
+        times.add(line);
+        out.println(line);
     }
 
     private void takeTurns(List<RunningSystem> systems, List<Load> loads, double delay) throws InterruptedException {
@@ -305,6 +368,9 @@ public final class CompareCommand implements Callable<Integer> {
         java.addAll(flags);
         java.add("-D" + RaftClientKeys.SERVER_JAR + "=" + serverJar);
         java.add("-D" + GroupMember.COUNT + "=" + (subject == Subject.GROUPS ? groups : 1));
+        if (subject == Subject.DISK) {
+            java.addAll(RunningStores.flags(state, ContenderMain.COMMAND_BYTES));
+        }
         java.addAll(List.of("-cp", entrant.classPath(peers)));
         return new RunningSystem(entrant, java, dir, scope);
     }
@@ -329,6 +395,7 @@ public final class CompareCommand implements Callable<Integer> {
         List<String> order = entrants.stream().map(Entrant::name).toList();
         results.sort(Comparator.comparing(line -> order.indexOf(line.text("peer"))));
         Report.print(results, judged, out);
+        Report.printTimes(times, judged, out);
         if (svg != null && !results.isEmpty()) {
             ResultLine first = results.get(0);
             Files.writeString(

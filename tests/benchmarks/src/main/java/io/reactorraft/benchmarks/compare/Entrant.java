@@ -2,6 +2,7 @@ package io.reactorraft.benchmarks.compare;
 
 import io.reactorraft.benchmarks.load.Contender;
 import io.reactorraft.benchmarks.load.Place;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,8 @@ record Entrant(
         int clients,
         @Nullable String build) {
     private static final String PEERS = "io.reactorraft.peers.";
+    /** It lies among the other systems, because they bring RocksDB. */
+    private static final String OURS_ON_ROCKSDB = PEERS + "store.RaftStore";
 
     static Entrant ours(String name, Class<? extends Contender> contender) {
         return ours(name, contender, 0);
@@ -28,6 +31,10 @@ record Entrant(
 
     static Entrant ours(String name, Class<? extends Contender> contender, int clients) {
         return new Entrant(name, contender.getName(), Place.MEMBERS, clients, null);
+    }
+
+    static Entrant oursOnRocksDb(String name) {
+        return new Entrant(name, OURS_ON_ROCKSDB, Place.MEMBERS, 0, null);
     }
 
     static Entrant peer(String name, String contender, int clients) {
@@ -38,7 +45,15 @@ record Entrant(
         return new Entrant(name, contender, 1, clients, build);
     }
 
+    Entrant named(String other) {
+        return new Entrant(other, contender, members, clients, build);
+    }
+
     boolean isPeer() {
+        return needsPeers() && !contender.equals(OURS_ON_ROCKSDB);
+    }
+
+    boolean needsPeers() {
         return contender.startsWith(PEERS);
     }
 
@@ -48,6 +63,10 @@ record Entrant(
     }
 
     String classPath(Path peers) {
-        return isPeer() ? peers.toString() : Objects.requireNonNullElse(build, System.getProperty("java.class.path"));
+        if (isPeer()) {
+            return peers.toString();
+        }
+        String ours = Objects.requireNonNullElse(build, System.getProperty("java.class.path"));
+        return needsPeers() ? ours + File.pathSeparator + peers : ours;
     }
 }

@@ -114,9 +114,7 @@ public final class GroupsCommand implements Callable<Integer> {
     }
 
     private List<String> java() {
-        List<String> java = JavaCommand.withFlags();
-        java.removeIf(flag -> flag.startsWith("-Xms") || flag.startsWith("-Xmx"));
-        java.addAll(List.of("-Xmx" + heap + "m", "-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr"));
+        List<String> java = JavaCommand.withHeap(heap);
         java.add("-D" + GroupMember.COUNT + "=" + groups);
         java.addAll(flags);
         java.addAll(List.of("-cp", System.getProperty("java.class.path")));

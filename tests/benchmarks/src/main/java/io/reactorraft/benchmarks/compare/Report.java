@@ -41,6 +41,21 @@ final class Report {
                         + line.text("firstError")));
     }
 
+    /** For results that have {@code seconds}: the median and the range of each system, then the ratios. */
+    static void printTimes(List<ResultLine> turns, Set<String> judged, PrintStream out) {
+        by(turns, line -> line.text("op")).forEach((operation, lines) -> {
+            Map<String, List<ResultLine>> systems = by(lines, line -> line.text("peer"));
+            out.println();
+            systems.forEach((name, own) -> out.println(operation + ", " + name + ": seconds "
+                    + Ratios.summary(own.stream().mapToDouble(line -> line.number("seconds")))));
+            systems.forEach((name, ours) -> systems.forEach((other, theirs) -> {
+                if (judged.contains(name) && !judged.contains(other)) {
+                    out.println(operation + ", " + name + " : " + other + ": " + Ratios.of(ours, theirs, "seconds"));
+                }
+            }));
+        });
+    }
+
     private static void ratios(List<ResultLine> level, Set<String> judged, PrintStream out) {
         Map<String, List<ResultLine>> systems = by(level, line -> line.text("peer"));
         systems.forEach((name, ours) -> systems.forEach((other, theirs) -> {

@@ -33,7 +33,7 @@ final class RunningSystem {
     private final Path folder;
     private final List<NodeProcess> processes = new ArrayList<>();
     private final List<String> java;
-    private final List<Integer> ports = FreePorts.find(Place.MEMBERS * Place.PORTS_A_MEMBER);
+    private final List<Integer> ports = new ArrayList<>(FreePorts.find(Place.MEMBERS * Place.PORTS_A_MEMBER));
     private final RunScope scope;
     private final long startedAt = System.nanoTime();
 
@@ -72,6 +72,32 @@ final class RunningSystem {
     void restart(int member) {
         processes.get(member).kill();
         processes.set(member, start(member));
+    }
+
+    /** Starts one more member of a system without clients. It has an id and ports that no member had before. */
+    NodeProcess addMember() {
+        ports.addAll(FreePorts.find(Place.PORTS_A_MEMBER));
+        NodeProcess process = start(newestMember());
+        processes.add(process);
+        return process;
+    }
+
+    /** Kills the process of the last {@link #addMember}, and deletes its data. */
+    void dropNewMember() {
+        processes.remove(processes.size() - 1).kill();
+        RunDirectory.remove(data(newestMember()));
+    }
+
+    int newestMember() {
+        return ports.size() / Place.PORTS_A_MEMBER - 1;
+    }
+
+    int port(int member) {
+        return new Place(member, ports, folder).port(member, 0);
+    }
+
+    Path data(int member) {
+        return new Place(member, ports, folder).data();
     }
 
     String name() {
@@ -158,7 +184,7 @@ final class RunningSystem {
         return processes.subList(entrant.members(), processes.size());
     }
 
-    private NodeProcess leader() throws InterruptedException {
+    NodeProcess leader() throws InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         do {
             for (NodeProcess member : processes) {

@@ -26,6 +26,11 @@ enum Subject {
             "write-64,stream-100,follow-1,follow-64,replay-1",
             Entrant.ours("reactor-raft", RaftCommits.class),
             Entrant.peer("sofa-jraft", "SofaJRaftCommits", 0)),
+    /** Random keys of a state in RocksDB. After the turns of writes, followers restart, and new members join. */
+    DISK(
+            "write-64,write-1024",
+            Entrant.oursOnRocksDb("reactor-raft"),
+            Entrant.peer("sofa-jraft", "store.SofaJRaftStore", 0)),
 
     /** Blocking locks, taken on a follower or in a client. */
     LOCKS(

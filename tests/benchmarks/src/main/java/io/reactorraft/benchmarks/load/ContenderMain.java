@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code role}: {@code @role leader|other}
  *   <li>{@code first}: takes a lock once, {@code @locked NANOS} by {@link System#nanoTime}, which on Linux is one clock for all processes
  *   <li>{@code groups WORD}: {@code @groups …}, see {@link GroupOrders}
+ *   <li>{@code store WORD}: {@code @store …}, see {@link StoreOrders}
  *   <li>{@code KIND CALLERS MILLIS}: {@code @measuring} when the window begins, then {@code @result …}. {@code @result} is empty if the
  *       system lacks the kind of load
  * </ul>
@@ -31,7 +32,7 @@ public final class ContenderMain {
     /** The writes in flight under the load {@code stream-N}, whose number counts the subscribers. */
     public static final int WRITES_BESIDE_STREAMS = 64;
 
-    private static final int COMMAND_BYTES = 256;
+    public static final int COMMAND_BYTES = 256;
     /** The commands are random and differ, so that no system gains by compression. */
     private static final int COMMANDS = 1024;
     /** The part of a turn that is run before the window, so that queues are full and caches warm. */
@@ -42,6 +43,7 @@ public final class ContenderMain {
     private final PrintStream answers;
     private final byte[][] commands = new byte[COMMANDS][COMMAND_BYTES];
     private final @Nullable GroupOrders groups;
+    private final @Nullable StoreOrders store;
     private int next;
 
     ContenderMain(Contender contender, Place place, PrintStream answers) {
@@ -51,6 +53,7 @@ public final class ContenderMain {
         Random random = new Random(42);
         Arrays.stream(commands).forEach(random::nextBytes);
         groups = contender instanceof GroupMember member ? new GroupOrders(member, place.index(), this::command) : null;
+        store = contender instanceof StoreMember member ? new StoreOrders(member) : null;
     }
 
     /** The arguments are the contender's class, the index, the folder, and the ports. */
@@ -82,6 +85,7 @@ public final class ContenderMain {
             case "role" -> answers.println("@role " + (contender.leads() ? "leader" : "other"));
             case "groups" ->
                 answers.println("@groups " + Objects.requireNonNull(groups).obey(words[1]));
+            case "store" -> answers.println("@store " + Objects.requireNonNull(store).obey(words));
             case "first" -> {
                 Contender.Mutex mutex = ((Contender.Locks) contender).mutex("first-" + place.index());
                 mutex.lock().run();
@@ -101,6 +105,9 @@ public final class ContenderMain {
             return driver(groups.writesInTurn())
                     .run(callers, settle, window, onMeasure)
                     .encode();
+        }
+        if (store != null) {
+            return driver(store::writeAnyKey).run(callers, settle, window, onMeasure).line();
         }
         if (kind.equals("write") && contender instanceof Contender.Writes) {
             return write(callers, settle, window, onMeasure).line();

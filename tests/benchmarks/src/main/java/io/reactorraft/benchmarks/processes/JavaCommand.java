@@ -34,4 +34,12 @@ public final class JavaCommand {
         }
         return command;
     }
+
+    /** As {@link #withFlags}, with a heap of at most so many MiB. The process ends if that is too little. */
+    public static List<String> withHeap(int mebibytes) {
+        List<String> command = withFlags();
+        command.removeIf(flag -> flag.startsWith("-Xms") || flag.startsWith("-Xmx"));
+        command.addAll(List.of("-Xmx" + mebibytes + "m", "-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr"));
+        return command;
+    }
 }

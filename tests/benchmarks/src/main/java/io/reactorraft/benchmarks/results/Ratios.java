@@ -2,6 +2,7 @@ package io.reactorraft.benchmarks.results;
 
 import io.reactorraft.benchmarks.load.ResultLine;
 import java.util.List;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /** How one system stands against another. Each ratio is of two neighbouring turns, so that the machine's mood cancels out. */
@@ -14,12 +15,14 @@ public final class Ratios {
      * @param ours the turns of one system, in the order of {@code theirs}
      */
     public static String of(List<ResultLine> ours, List<ResultLine> theirs, String key) {
-        double[] sorted = IntStream.range(0, Math.min(ours.size(), theirs.size()))
+        return summary(IntStream.range(0, Math.min(ours.size(), theirs.size()))
                 .mapToDouble(
-                        turn -> ours.get(turn).number(key) / theirs.get(turn).number(key))
-                .filter(Double::isFinite)
-                .sorted()
-                .toArray();
+                        turn -> ours.get(turn).number(key) / theirs.get(turn).number(key)));
+    }
+
+    /** The median of the finite values, with the same range as that of {@link #of}. */
+    public static String summary(DoubleStream values) {
+        double[] sorted = values.filter(Double::isFinite).sorted().toArray();
         if (sorted.length == 0) {
             return ResultTable.decimals(Double.NaN, 2);
         }

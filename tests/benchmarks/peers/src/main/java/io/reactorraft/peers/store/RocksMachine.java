@@ -1,0 +1,155 @@
+package io.reactorraft.peers.store;
+
+import io.reactorraft.Codec;
+import io.reactorraft.Committed;
+import io.reactorraft.DiskStateMachine;
+import io.reactorraft.benchmarks.load.StoreMember;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatchWithIndex;
+import org.rocksdb.WriteOptions;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * The commands of a {@link StoreMember} in RocksDB. The open transaction is a {@link WriteBatchWithIndex}, and a commit writes that batch
+ * with an fsync. The result of a command is its number.
+ *
+ * <p><b>Threads.</b> The node calls it, one call after another.
+ */
+final class RocksMachine implements DiskStateMachine<byte[], Long> {
+    /** Sorts behind all other keys. */
+    static final byte[] NOTE = Rocks.bytes(-1);
+
+    private final List<RocksCapture> captures = new ArrayList<>();
+    private @Nullable Store store;
+    private long count;
+    private long commands;
+    private int snapshots;
+
+    @Override
+    public Codec<byte[]> commandCodec() {
+        return Codec.bytes();
+    }
+
+    @Override
+    public Codec<Long> resultCodec() {
+        return Codec.int64();
+    }
+
+    @Override
+    public boolean needsOneThread() {
+        return false;
+    }
+
+    @Override
+    public Optional<ByteBuffer> open(Path directory) throws RocksDBException {
+        Options options = Rocks.options();
+        RocksDB db;
+        try {
+            db = RocksDB.open(options, directory.toString());
+        } catch (RocksDBException failed) {
+            options.close();
+            throw failed;
+        }
+        store = new Store(directory, options, db, new WriteBatchWithIndex(true));
+        count = Rocks.count(db);
+        return Optional.ofNullable(db.get(NOTE)).map(ByteBuffer::wrap);
+    }
+
+    @Override
+    public Long apply(Committed<byte[]> entry) {
+        try {
+            store().changes.put(Rocks.key(entry.command()), Rocks.value(entry.command()));
+        } catch (RocksDBException failed) {
+            throw new IllegalStateException("RocksDB did not take the entry " + entry.index(), failed);
+        }
+        commands++;
+        return ++count;
+    }
+
+    /** A query. It sees the changes that are not committed. */
+    byte[] get(long key) {
+        if (key == StoreMember.COUNT_KEY) {
+            return Rocks.bytes(count);
+        }
+        try (ReadOptions options = new ReadOptions()) {
+            return Rocks.orEmpty(store().changes.getFromBatchAndDB(store().db, options, Rocks.bytes(key)));
+        } catch (RocksDBException failed) {
+            throw new IllegalStateException("RocksDB cannot read the key " + key, failed);
+        }
+    }
+
+    /** A query. */
+    StoreMember.Work work() {
+        return new StoreMember.Work(commands, snapshots);
+    }
+
+    @Override
+    public void commit(ByteBuffer note) throws RocksDBException {
+        Store open = store();
+        open.changes.put(Rocks.COUNT, Rocks.bytes(count));
+        open.changes.put(NOTE, Codec.bytes().decode(note.duplicate()));
+        try (WriteOptions options = new WriteOptions()) {
+            open.db.write(options.setSync(true), open.changes);
+        }
+        open.changes.clear();
+    }
+
+    @Override
+    public void close() throws RocksDBException {
+        Store open = store;
+        if (open == null) {
+            return;
+        }
+        store = null;
+        captures.forEach(RocksCapture::close); // a reader of a closed RocksDB would crash the process
+        captures.clear();
+        open.changes.close();
+        try {
+            open.db.closeE();
+        } finally {
+            open.options.close();
+        }
+    }
+
+    @Override
+    public Flux<ByteBuffer> snapshot() {
+        if (store().changes.count() > 0) {
+            throw new IllegalStateException("a snapshot needs a commit first");
+        }
+        captures.removeIf(RocksCapture::isClosed);
+        RocksCapture capture = new RocksCapture(store().db);
+        captures.add(capture);
+        return capture.buffers();
+    }
+
+    @Override
+    public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
+        Store open = store();
+        return Mono.using(
+                        () -> new RocksImport(open.db, open.options, open.directory),
+                        files -> snapshot.doOnNext(files::add).then(Mono.fromCallable(files::finish)),
+                        RocksImport::close)
+                .doOnNext(restoredCount -> {
+                    count = restoredCount;
+                    snapshots++;
+                })
+                .then();
+    }
+
+    private Store store() {
+        return Objects.requireNonNull(store, "the store is not open");
+    }
+
+    private record Store(Path directory, Options options, RocksDB db, WriteBatchWithIndex changes) {}
+}

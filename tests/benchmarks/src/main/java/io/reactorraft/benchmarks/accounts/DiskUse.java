@@ -1,0 +1,36 @@
+package io.reactorraft.benchmarks.accounts;
+
+import io.reactorraft.benchmarks.load.BenchmarkException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The room that a folder takes on its disk. It asks {@code du}, because Java cannot see the holes of a sparse file. */
+public final class DiskUse {
+    private DiskUse() {}
+
+    /** In MiB, without the folders of the name {@code except}; 0 if there is no such folder. Files may come and go meanwhile. */
+    public static double mebibytes(Path folder, String except) throws InterruptedException {
+        if (!Files.exists(folder)) {
+            return 0;
+        }
+        try {
+            Process du = new ProcessBuilder("du", "-sk", "--exclude=" + except, folder.toString())
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            String answer = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            du.waitFor();
+            if (answer.isEmpty()) {
+                throw new BenchmarkException("du did not measure " + folder + ": is it that of GNU?");
+            }
+            return Long.parseLong(answer.split("\\s", 2)[0]) / 1024.0;
+        } catch (IOException failed) {
+            throw new BenchmarkException("cannot run du", failed);
+        }
+    }
+
+    public static double mebibytes(Path folder) throws InterruptedException {
+        return mebibytes(folder, "");
+    }
+}

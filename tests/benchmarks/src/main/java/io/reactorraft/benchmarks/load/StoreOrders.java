@@ -1,0 +1,156 @@
+package io.reactorraft.benchmarks.load;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongUnaryOperator;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the process of a {@link StoreMember} does for the order {@code store WORD}. Each value has new random bytes, so nothing compresses.
+ *
+ * <p><b>Threads.</b> One caller, and one writer at a time; writes complete on any thread.
+ */
+final class StoreOrders {
+    private static final int BULK_IN_FLIGHT = 1024;
+    private static final int SAMPLED_KEYS = 200;
+    private static final Duration BETWEEN_READS = Duration.ofMillis(10);
+    private static final Duration LONGEST_READ = Duration.ofMinutes(10);
+    private static final Duration UNTIL_THE_END = Duration.ofDays(1);
+
+    private final StoreMember member;
+    private final long keys = Long.getLong(StoreMember.KEYS, 1);
+    private final int commandBytes = Integer.getInteger(StoreMember.COMMAND_BYTES, Long.BYTES);
+    private final SplittableRandom random = new SplittableRandom();
+    private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicLong failed = new AtomicLong();
+    private final AtomicReference<String> firstError = new AtomicReference<>(LoadDriver.NO_ERROR);
+    private @Nullable Background background;
+
+    StoreOrders(StoreMember member) {
+        this.member = member;
+    }
+
+    /** {@code words[0]} is {@code store}. */
+    ResultLine obey(String[] words) throws Exception {
+        ResultLine answer = ResultLine.empty().with("done", words[1]);
+        switch (words[1]) {
+            case "fill" -> writeAll(keys, number -> number);
+            case "write" -> writeAll(Long.parseLong(words[2]), number -> random.nextLong(keys));
+            case "begin" -> background = beginLoad(Integer.parseInt(words[2]));
+            case "end" -> {
+                return answer.with(Objects.requireNonNull(background).end().line());
+            }
+            case "read" -> {
+                read(0);
+                StoreMember.Work work = member.work();
+                return answer.with("commands", work.commands()).with("snapshots", work.snapshots());
+            }
+            case "counts" -> {
+                return answer.with(counts());
+            }
+            case "admit" -> member.admit(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+            case "remove" -> member.remove(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+            case "stop" -> member.stop();
+            default -> throw new BenchmarkException("there is no order 'store " + words[1] + "'");
+        }
+        return answer;
+    }
+
+    CompletionStage<?> writeAnyKey() {
+        return write(random.nextLong(keys));
+    }
+
+    private CompletionStage<?> write(long key) {
+        byte[] command = new byte[commandBytes];
+        random.nextBytes(command);
+        ByteBuffer.wrap(command).putLong(key);
+        CompletionStage<?> written;
+        try {
+            written = member.write(command);
+        } catch (Exception refused) {
+            written = CompletableFuture.failedFuture(refused);
+        }
+        return written.whenComplete((result, error) -> {
+            if (error == null) {
+                acknowledged.incrementAndGet();
+            } else {
+                failed.incrementAndGet();
+                firstError.compareAndSet(LoadDriver.NO_ERROR, error.toString());
+            }
+        });
+    }
+
+    /** A failed write ends the run, because the store would be smaller than the result says. */
+    private void writeAll(long writes, LongUnaryOperator keyOfNumber) throws InterruptedException {
+        long failedBefore = failed.get();
+        Semaphore permits = new Semaphore(BULK_IN_FLIGHT);
+        for (long number = 0; number < writes && failed.get() == failedBefore; number++) {
+            permits.acquire();
+            write(keyOfNumber.applyAsLong(number)).whenComplete((result, error) -> permits.release());
+        }
+        permits.acquire(BULK_IN_FLIGHT);
+        if (failed.get() != failedBefore) {
+            throw new BenchmarkException("a write failed; the first error: " + firstError.get());
+        }
+    }
+
+    private Background beginLoad(int inFlight) {
+        Background load = new Background(new CountDownLatch(1), new CompletableFuture<>());
+        LoadDriver driver = new LoadDriver(this::writeAnyKey, duration -> {
+            if (duration.equals(UNTIL_THE_END)) {
+                load.ended.await();
+            } else {
+                Pause.REAL.pass(duration);
+            }
+        });
+        Daemons.start("load", () -> load.result.complete(driver.run(inFlight, Duration.ZERO, UNTIL_THE_END, () -> {})));
+        return load;
+    }
+
+    private ResultLine counts() throws InterruptedException {
+        CRC32 sample = new CRC32();
+        for (long number = 0; number < SAMPLED_KEYS; number++) {
+            sample.update(read(number * (keys - 1) / (SAMPLED_KEYS - 1)));
+        }
+        byte[] count = read(StoreMember.COUNT_KEY);
+        return ResultLine.empty()
+                .with("acknowledged", acknowledged.get())
+                .with("failed", failed.get())
+                .with("firstError", firstError.get())
+                .with("applied", count.length == 0 ? 0 : ByteBuffer.wrap(count).getLong())
+                .with("sample", sample.getValue());
+    }
+
+    /** Tries again until the read is answered: a member that has just started knows no leader. */
+    private byte[] read(long key) throws InterruptedException {
+        long end = System.nanoTime() + LONGEST_READ.toNanos();
+        while (true) {
+            try {
+                return member.get(key).toCompletableFuture().get();
+            } catch (ExecutionException refused) {
+                if (System.nanoTime() - end > 0) {
+                    throw new BenchmarkException("no read was answered in " + LONGEST_READ.toSeconds() + " s", refused);
+                }
+                Pause.REAL.pass(BETWEEN_READS);
+            }
+        }
+    }
+
+    /** A load that goes on beside other orders. */
+    private record Background(CountDownLatch ended, CompletableFuture<LoadResult> result) {
+        LoadResult end() {
+            ended.countDown();
+            return result.join();
+        }
+    }
+}
