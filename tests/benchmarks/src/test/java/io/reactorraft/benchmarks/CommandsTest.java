@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class CommandsTest {
-    private static final List<String> COMMANDS =
-            List.of("compare", "cluster", "failover", "jmh", "log", "idle", "groups", "watchers", "coordination");
+    private static final List<String> COMMANDS = List.of(
+            "compare", "cluster", "failover", "jmh", "log", "idle", "groups", "disk", "watchers", "coordination");
 
     private final ByteArrayOutputStream results = new ByteArrayOutputStream();
     private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
@@ -47,6 +47,14 @@ class CommandsTest {
             compare groups --idle 0            | --idle must be 0.1 to 3600 seconds, got 0.0
             groups --groups 1025               | --groups must be 1 to 1024, got 1025
             groups --heap 31                   | --heap must be at least 32 MiB, got 31
+            compare disk --state 0             | --state must be 1 to 65536 MiB, got 0
+            compare disk --restarts 1001       | --restarts must be 0 to 1000, got 1001
+            compare disk --peers none.jar      | reactor-raft needs none.jar
+            disk --large 65537                 | --large must be 1 to 65536 MiB, got 65537
+            disk --small 0                     | --small must be 1 to 65536 MiB, got 0
+            disk --heap 31                     | --heap must be at least 32 MiB, got 31
+            disk --restarts 1001               | --restarts must be 0 to 1000, got 1001
+            disk --peers none.jar              | --peers none.jar is not there
             failover --times 0                 | --times must be 1 to 10000, got 0
             log --entries 1,4097               | --entries must be 1 to 4096
             log --seconds 0                    | --seconds must be 1 to 3600

@@ -85,7 +85,8 @@ public final class ContenderMain {
             case "role" -> answers.println("@role " + (contender.leads() ? "leader" : "other"));
             case "groups" ->
                 answers.println("@groups " + Objects.requireNonNull(groups).obey(words[1]));
-            case "store" -> answers.println("@store " + Objects.requireNonNull(store).obey(words));
+            case "store" ->
+                answers.println("@store " + Objects.requireNonNull(store).obey(words));
             case "first" -> {
                 Contender.Mutex mutex = ((Contender.Locks) contender).mutex("first-" + place.index());
                 mutex.lock().run();
@@ -107,7 +108,9 @@ public final class ContenderMain {
                     .encode();
         }
         if (store != null) {
-            return driver(store::writeAnyKey).run(callers, settle, window, onMeasure).line();
+            return driver(store::writeAnyKey)
+                    .run(callers, settle, window, onMeasure)
+                    .line();
         }
         if (kind.equals("write") && contender instanceof Contender.Writes) {
             return write(callers, settle, window, onMeasure).line();

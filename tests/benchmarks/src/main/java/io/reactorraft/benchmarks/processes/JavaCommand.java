@@ -39,7 +39,8 @@ public final class JavaCommand {
     public static List<String> withHeap(int mebibytes) {
         List<String> command = withFlags();
         command.removeIf(flag -> flag.startsWith("-Xms") || flag.startsWith("-Xmx"));
-        command.addAll(List.of("-Xmx" + mebibytes + "m", "-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr"));
+        command.addAll(
+                List.of("-Xmx" + mebibytes + "m", "-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr"));
         return command;
     }
 }
