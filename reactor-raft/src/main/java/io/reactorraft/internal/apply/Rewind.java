@@ -7,6 +7,7 @@ import io.reactorraft.internal.state.Note;
 import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +31,11 @@ import reactor.core.publisher.Mono;
  */
 final class Rewind {
     private static final Logger LOG = LoggerFactory.getLogger(Rewind.class);
+
+    /** A snapshot without content, in which every state machine has its first state. */
+    private static final SnapshotMetadata BEFORE_THE_LOG = SnapshotMetadata.newBuilder()
+            .setGroup(GroupState.newBuilder().setHadCommands(false))
+            .build();
 
     private final NodeContext node;
     private final ReplicatedState state;
@@ -126,13 +132,26 @@ final class Rewind {
     /** Finds a whole state from before the entry at this index. Never fails. */
     Mono<Start> findStart(long index) {
         String none = hasStore ? "its store has committed that entry" : "it has no snapshot from before that entry";
-        return (hasStore ? Mono.justOrEmpty(commits.noted()) : latestSnapshot())
+        return (hasStore ? startOfStore(index) : latestSnapshot())
                 .filter(found -> found.getIndex() < index)
                 .delayUntil(found -> Flux.fromIterable(kept).concatMap(each -> each.awaitFor(found.getIndex())))
                 .map(found -> new Start(found, ""))
                 .defaultIfEmpty(new Start(null, none))
                 .onErrorResume(failed ->
                         Mono.just(new Start(null, "its state from before could not be saved or read: " + failed)));
+    }
+
+    /**
+     * A member that reads the log for the first time may commit an entry before it reads of the skip. Its store can be filled anew, unless
+     * the log counts on the store.
+     */
+    private Mono<SnapshotMetadata> startOfStore(long index) {
+        SnapshotMetadata noted = commits.noted();
+        SnapshotMetadata mark = mark();
+        if (noted == null || noted.getIndex() < index || Note.isThin(mark)) {
+            return Mono.justOrEmpty(noted);
+        }
+        return mark.getIndex() == 0 ? Mono.just(BEFORE_THE_LOG) : latestSnapshot();
     }
 
     private Mono<SnapshotMetadata> latestSnapshot() {

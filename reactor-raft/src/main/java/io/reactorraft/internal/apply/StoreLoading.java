@@ -101,6 +101,9 @@ public final class StoreLoading {
 
     /** The content of a snapshot, or of the note that is about to be loaded. */
     Flux<ByteBuffer> contentOf(SnapshotMetadata snapshot) {
+        if (snapshot.getIndex() == 0 && !Note.isThin(snapshot)) { // the state before the log has no file
+            return Flux.empty();
+        }
         return Flux.defer(() -> Note.isThin(snapshot)
                 ? Objects.requireNonNull(toLoad).content()
                 : node.services().snapshots().load(snapshot));

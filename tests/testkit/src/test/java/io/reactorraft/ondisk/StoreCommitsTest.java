@@ -209,9 +209,8 @@ class StoreCommitsTest {
         assertThat(nodes.store("n1").calls).containsExactly("open", "commit", "close");
     }
 
-    @Test
-    void aMemberWhoseStoreHasCommittedASkippedEntryStaysHalted() {
-        NodesOnDisk nodes = new NodesOnDisk(root, 3, RaftConfig.defaults()).started();
+    /** n3 applies and commits an entry on which the others fail, and comes back after they have skipped it. */
+    private static void skipBehindTheBackOfN3(NodesOnDisk nodes) {
         propose(nodes, VirtualCluster.Journal.HALF + " for n1 n2", 1);
         nodes.stop("n3");
         nodes.pass(5);
@@ -219,8 +218,29 @@ class StoreCommitsTest {
         nodes.pass(5);
         nodes.start("n3");
         nodes.pass(5);
+    }
 
-        assertThat(nodes.store("n1").commands).isEmpty();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStoreThatHasCommittedASkippedEntryIsFilledAnew(boolean hasFullSnapshot) {
+        NodesOnDisk nodes = new NodesOnDisk(root, 3, RaftConfig.defaults()).started();
+        propose(nodes, "before", 1);
+        if (hasFullSnapshot) {
+            nodes.ids.forEach(id -> Told.of(nodes.cluster.node(id).snapshot()).after(nodes.cluster));
+        }
+        skipBehindTheBackOfN3(nodes);
+        propose(nodes, "after", 1);
+
+        assertThat(nodes.ids).allSatisfy(id -> assertThat(nodes.store(id).commands).containsExactly("before", "after"));
+    }
+
+    @Test
+    void aMemberStaysHaltedIfItsLogCountsOnAStoreWithASkippedEntry() {
+        NodesOnDisk nodes = new NodesOnDisk(root, 3, NodesOnDisk.SHORT_LOG.withKeepEntries(1_000)).started();
+        List<String> written = nodes.write(0, 30);
+        skipBehindTheBackOfN3(nodes);
+
+        assertThat(nodes.store("n1").commands).isEqualTo(written);
         assertThat(nodes.cluster.node("n3").status().alarms())
                 .extracting(Alarm::kind)
                 .contains(Alarm.Kind.APPLIER_HALTED);
