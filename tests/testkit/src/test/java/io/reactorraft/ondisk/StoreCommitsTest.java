@@ -231,7 +231,8 @@ class StoreCommitsTest {
         skipBehindTheBackOfN3(nodes);
         propose(nodes, "after", 1);
 
-        assertThat(nodes.ids).allSatisfy(id -> assertThat(nodes.store(id).commands).containsExactly("before", "after"));
+        assertThat(nodes.ids)
+                .allSatisfy(id -> assertThat(nodes.store(id).commands).containsExactly("before", "after"));
     }
 
     @Test
