@@ -4,7 +4,7 @@ package io.reactorraft.spi;
  * A log, a snapshot store or a transport refuses to start, and starting it again changes nothing by itself.
  *
  * <p>The message is one line: what is wrong, where (a file with its offset, a directory, an address), and what to do.
- * The {@link Kind} is for programs, for instance to choose an exit code. A refusal has changed nothing on disk.
+ * The {@link Kind} is for programs, for instance to choose an exit code. A refusal has changed no data.
  */
 public final class StartRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;

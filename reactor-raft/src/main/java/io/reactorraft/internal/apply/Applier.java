@@ -5,11 +5,9 @@ import io.reactorraft.Alarm;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.ApplyBatch;
 import io.reactorraft.internal.context.NodeContext;
-import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.state.ReplicatedState;
-import io.reactorraft.internal.threads.NodeCrew;
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.internal.threads.TaskWatchdog;
 import io.reactorraft.proto.Entry;
@@ -44,7 +42,6 @@ import reactor.core.publisher.Sinks;
  */
 public final class Applier<C, R> {
 
-    private final NodeSettings settings;
     private final EntryApplication<R> application;
     private final ReplicatedState state;
     private final SerialQueue queue;
@@ -69,11 +66,10 @@ public final class Applier<C, R> {
 
     public Applier(NodeContext node, Machines<C, R> machines) {
         this.node = node;
-        this.settings = node.settings();
         this.state = new ReplicatedState(machines);
         this.machines = machines;
         this.view = state.view();
-        this.appended = new AppendedProposals<>(settings.id());
+        this.appended = new AppendedProposals<>(node.settings().id());
         this.application = new EntryApplication<>(state, appended);
         this.queue = new SerialQueue(node.threads().apply(), node.lifecycle()::fail);
         this.commits = new StoreCommits(node, state, queue, this::applyNext, this::fail);
@@ -83,8 +79,9 @@ public final class Applier<C, R> {
         this.restoration = new Restoration(node, state, commits, queue, this::restored, this::fail);
         this.watchdog = new TaskWatchdog(
                 queue,
-                settings.config().slowApply(),
-                () -> settings.logPrefix() + ": " + application.machine() + ", after index " + view.index() + ",");
+                node.config().slowApply(),
+                () -> node.settings().logPrefix() + ": " + application.machine() + ", after index " + view.index()
+                        + ",");
     }
 
     /** The loop begins. From now on {@code toLoop} is told what was applied. */
@@ -192,7 +189,7 @@ public final class Applier<C, R> {
     /** Whether a snapshot takes long to replace the state. It may never end: the state machine has a Mono for that. Any thread. */
     public boolean restoresForLong(long nowNanos) {
         Long since = restoresSince;
-        return since != null && nowNanos - since > settings.config().slowApply().toNanos();
+        return since != null && nowNanos - since > node.config().slowApply().toNanos();
     }
 
     /**
@@ -278,7 +275,7 @@ public final class Applier<C, R> {
                 }
                 return false;
             }
-            NodeCrew.callHelp();
+            queue.callHelp();
         }
         queue.progressed();
         long took = node.nanoTime() - begin;

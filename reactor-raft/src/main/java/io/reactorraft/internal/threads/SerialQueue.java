@@ -125,6 +125,11 @@ public final class SerialQueue implements Scheduler {
         done++;
     }
 
+    /** Called between the steps of a long task, so that the work which those steps have made does not wait for its end. */
+    public void callHelp() {
+        NodeCrew.callHelp();
+    }
+
     /** How many tasks have run. If this number stands still while others wait, a task blocks the worker. */
     public long done() {
         return done;

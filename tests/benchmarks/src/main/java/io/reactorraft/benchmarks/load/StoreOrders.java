@@ -126,7 +126,7 @@ final class StoreOrders {
         return ResultLine.empty()
                 .with("acknowledged", acknowledged.get())
                 .with("failed", failed.get())
-                .with("firstError", firstError.get())
+                .with("firstError", String.valueOf(firstError.get()))
                 .with("applied", count.length == 0 ? 0 : ByteBuffer.wrap(count).getLong())
                 .with("sample", sample.getValue());
     }
