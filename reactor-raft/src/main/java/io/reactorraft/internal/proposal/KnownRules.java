@@ -29,7 +29,10 @@ public final class KnownRules {
     /** The same for entries of the kind {@code UNDO}, and for commands whose effect stands without a result. */
     static final int UNDOES = 2;
 
-    public static final int LATEST = UNDOES;
+    /** The version since which a store breaks the tie between two voters. */
+    public static final int BREAKS_TIES = 3;
+
+    public static final int LATEST = BREAKS_TIES;
 
     private final NodeContext node;
     private final MemberDirectory members;
