@@ -28,6 +28,12 @@ public interface Claimant {
     Claims claims();
 
     /**
+     * Throws if {@link #resume} could not use these claims, and changes nothing. The instance then raises the alarm {@link
+     * Alarm.Kind#STORE_UNREADABLE} and leaves the store as it is. An exception of {@link #resume} would end the node.
+     */
+    default void checkClaims(Map<String, byte[]> stored) {}
+
+    /**
      * Called at a bootstrap, right after {@link StateMachine#begunAnew}. No process relies on a grant of an earlier group any more.
      *
      * @param stored the claims of the latest group, which count above those in the state; null: the store has none

@@ -2,6 +2,7 @@ package io.reactorraft.spi;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -53,6 +54,14 @@ public interface GroupStore {
 
     /** The host of the store's server; empty if it is unknown. An instance without an address takes the one by which it reaches that host. */
     default Mono<String> host() {
+        return Mono.empty();
+    }
+
+    /**
+     * The present time by one clock that all instances share, to the millisecond; empty if the store has no clock. With it, the next
+     * instance knows how long ago a group has died, and does not wait for that time again. The clock must not jump ahead by seconds.
+     */
+    default Mono<Instant> time() {
         return Mono.empty();
     }
 

@@ -34,6 +34,10 @@ record Answer(String address, @Nullable SearchNote note, String failure, DialRef
         return refused == DialRefusedException.Kind.HANDSHAKE;
     }
 
+    boolean refusesConnection() {
+        return refused == DialRefusedException.Kind.CONNECTION;
+    }
+
     /** Whether nothing is known of the address, as after a timeout or a reset. */
     boolean isUnknown() {
         return note == null && refused == null;

@@ -74,7 +74,7 @@ final class RecordSearch {
 
     Mono<Search.Decision> run(Questions questions) {
         Mono<Search.Decision> round = store.record()
-                .read()
+                .readWithAge()
                 .flatMap(seen -> {
                     long readNanos = instance.nanoTime();
                     return ask(questions, seen)
@@ -93,6 +93,7 @@ final class RecordSearch {
                     ? join.group()
                     : ((Search.TakenOver) decision).first().origin();
             store.health().cannotInherit("");
+            store.claims().forget();
             records.reports().waitsNoLonger();
         });
     }
@@ -154,9 +155,9 @@ final class RecordSearch {
             return Mono.empty();
         }
         Answer better = betterThanThis(seen, answers);
-        boolean yields =
-                better != null && seen.unrenewedFor().compareTo(seen.lasts().plus(LONGEST_YIELD)) < 0;
-        if (seen.isUnusedBy(id) || (seen.hasExpired() && !yields)) {
+        boolean yields = better != null && !seen.hasYieldedFor(LONGEST_YIELD);
+        boolean isOver = seen.hasExpired() || isLongGone(seen, answers);
+        if (seen.isUnusedBy(id) || (isOver && !yields)) {
             return takeover.attempt(seen, answers)
                     .onErrorResume(UnreadableException.class, error -> refuse(seen, error));
         }
@@ -176,7 +177,15 @@ final class RecordSearch {
         return records.reachability().isInDoubt()
                 && !isFresh(seen)
                 && !seen.isUnusedBy(id)
-                && seen.unrenewedFor().compareTo(seen.lasts().plus(UNREACHABLE_YIELD)) < 0;
+                && !seen.hasYieldedFor(UNREACHABLE_YIELD);
+    }
+
+    /**
+     * Whether nobody is left who could renew, so that this instance need not watch the record. Soon after the lease a refusal says too
+     * little, since a survivor then closes its port between two memberships.
+     */
+    private static boolean isLongGone(Sighting seen, List<Answer> answers) {
+        return seen.isOverFor(LONGEST_YIELD) && answers.stream().allMatch(Answer::refusesConnection);
     }
 
     private static boolean isFresh(Sighting seen) {
@@ -255,7 +264,8 @@ final class RecordSearch {
                             false);
         } else if (better != null && seen.hasExpired()) {
             waits(
-                    "The lease has run out. For up to " + LONGEST_YIELD.toSeconds() + " s it leaves the next group to "
+                    "The lease has run out. For up to "
+                            + seen.lasts().plus(LONGEST_YIELD).toSeconds() + " s it leaves the next group to "
                             + better.address() + ", which may have a newer state.",
                     List.of());
         } else {

@@ -32,7 +32,7 @@ final class RecordSource implements GroupSource {
         this.lease = new MemberLease(store, id);
     }
 
-    /** Reads the record first, since the wait for a dead group counts from then, and opening a log takes time. */
+    /** Reads the record first, since this instance's watch of a dead group counts from then, and opening a log takes time. */
     @Override
     public Mono<String> ownAddress(Runnable waits) {
         Mono<String> chosen = store.record()

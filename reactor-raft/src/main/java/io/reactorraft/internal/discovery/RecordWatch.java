@@ -84,7 +84,7 @@ final class RecordWatch {
         return isInOrder() && !outranksLeader()
                 ? Mono.empty()
                 : store.record()
-                        .read()
+                        .readWithAge()
                         .doOnNext(seen -> readsInARow = before + 1)
                         .onErrorComplete();
     }

@@ -37,14 +37,14 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
             record.clearClaims().clearClaimsBase();
         }
         return loadIfNewer(record)
-                .then(Mono.defer(() -> store.claimsOf(record.build())))
+                .then(Mono.defer(() -> store.claims().read(record.build())))
                 .flatMap(claims -> replace(seen, record, claims, answers));
     }
 
     /** Loads what a takeover would need, and so finds out whether this program can use it. */
     Mono<Void> prepare(Sighting seen) {
         return loadIfNewer(seen.record().toBuilder())
-                .then(store.claimsOf(seen.record()))
+                .then(store.claims().read(seen.record()))
                 .then();
     }
 
@@ -86,6 +86,7 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
                 .setTermCeiling(first.origin().getFirstTerm() + 1)
                 .setRenewals(0)
                 .setLeaseMillis((int) LeaseTimes.LEASE.toMillis())
+                .clearWhole()
                 .setHoldMillis(0)
                 .clearSecret()
                 .clearAddresses()

@@ -8,6 +8,7 @@ import io.reactorraft.spi.GroupStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import reactor.core.publisher.Flux;
@@ -26,6 +27,9 @@ final class Blobs {
 
     /** A driver may send bytes as text of twice their size, and MySQL may take no more than 1 MiB in a packet. */
     static final int PIECE_BYTES = GroupStore.MAX_VALUE_BYTES / 2;
+
+    /** For each piece. Otherwise rare errors would fail nearly every blob that has many pieces. */
+    static final int RETRIES = 2;
 
     private static final Pattern NAME = Pattern.compile("(state-|claims-)([0-9]{1,18})-([0-9]{1,18})-(.+)-[0-9]+");
 
@@ -48,27 +52,46 @@ final class Blobs {
             BlobName name = BlobName.newBuilder()
                     .setPosition(position)
                     .setWriter(memberId + "." + ++written)
-                    .setPieces((bytes.size() + PIECE_BYTES - 1) / PIECE_BYTES)
+                    .setPieces(piecesOf(bytes.size()))
                     .setBytes(bytes.size())
                     .setTimeMillis(calls.context().millis())
                     .build();
             List<String> begun = new ArrayList<>();
-            return Flux.range(0, name.getPieces())
-                    .concatMap(piece -> {
-                        String record = recordOf(kind, name, piece);
-                        begun.add(record);
-                        int from = piece * PIECE_BYTES;
-                        // Nobody else uses the name. So the record exists already only if the store has repeated this
-                        // very call.
-                        return calls.replace(
-                                record,
-                                GroupStore.ABSENT,
-                                1,
-                                bytes.substring(from, Math.min(bytes.size(), from + PIECE_BYTES)));
-                    })
+            return put(kind, name, bytes, begun::add)
                     .doOnError(error -> abandoned.addAll(begun))
-                    .then(Mono.just(name));
+                    .thenReturn(name);
         }));
+    }
+
+    /** The name of this blob with so many more bytes. The shorter name stays valid. */
+    static BlobName extended(BlobName name, int bytes) {
+        return name.toBuilder()
+                .setPieces(name.getPieces() + piecesOf(bytes))
+                .setBytes(name.getBytes() + bytes)
+                .build();
+    }
+
+    /** Writes the last bytes of an {@link #extended} blob. A failed write may land late, so only the same bytes may be tried again. */
+    Mono<Void> append(String kind, BlobName extended, ByteString bytes) {
+        return put(kind, extended, bytes, record -> {});
+    }
+
+    private static int piecesOf(int bytes) {
+        return (bytes + PIECE_BYTES - 1) / PIECE_BYTES;
+    }
+
+    /** Nobody else uses the name. So a record exists already only if it has these very bytes. */
+    private Mono<Void> put(String kind, BlobName name, ByteString lastBytes, Consumer<String> begins) {
+        int pieces = piecesOf(lastBytes.size());
+        return Flux.range(0, pieces)
+                .concatMap(piece -> {
+                    String record = recordOf(kind, name, name.getPieces() - pieces + piece);
+                    int from = piece * PIECE_BYTES;
+                    ByteString body = lastBytes.substring(from, Math.min(lastBytes.size(), from + PIECE_BYTES));
+                    begins.accept(record);
+                    return calls.replace(record, GroupStore.ABSENT, 1, body).retry(RETRIES);
+                })
+                .then();
     }
 
     private Mono<Void> removeAbandoned() {
@@ -81,7 +104,7 @@ final class Blobs {
     Mono<ByteString> read(String kind, BlobName name) {
         return Flux.range(0, name.getPieces())
                 .map(piece -> recordOf(kind, name, piece))
-                .concatMap(record -> calls.read(record).map(row -> Envelope.open(record, row.value())))
+                .concatMap(record -> calls.read(record).retry(RETRIES).map(row -> Envelope.open(record, row.value())))
                 .reduce(ByteString::concat)
                 .doOnNext(bytes -> {
                     if (bytes.size() != name.getBytes()) {
@@ -99,15 +122,17 @@ final class Blobs {
 
     /** Removes what this record does not name, unless it is newer: only then may a later record name it. Never fails. */
     Mono<Void> sweep(GroupRecord record) {
+        StatePosition own = record.getClaims().getPosition();
+        // Claims that are in the record may yet move to a blob of the same position.
         BlobName claims = record.hasClaimsBase()
                 ? record.getClaimsBase()
                 : BlobName.newBuilder()
-                        .setPosition(record.getClaims().getPosition())
+                        .setPosition(Positions.of(own.getFirstTerm(), own.getIndex() - 1))
                         .build();
         return calls.names()
                 .flatMapIterable(names -> names)
                 .filter(each -> isSuperseded(each, each.startsWith(STATE) ? record.getState() : claims))
-                .concatMap(calls::remove)
+                .concatMap(each -> calls.remove(each).retry(RETRIES))
                 .onErrorComplete()
                 .then();
     }

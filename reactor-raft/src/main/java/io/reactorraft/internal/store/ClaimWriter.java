@@ -1,43 +1,61 @@
 package io.reactorraft.internal.store;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.Claimant;
 import io.reactorraft.proto.BlobName;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.PartClaims;
 import io.reactorraft.proto.StoredClaims;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Puts the claims into the group's record, so that each is stored only if the group is still the recorded one. Many claims go into a blob,
- * and the record has what differs from that blob.
+ * Puts the claims into the group's record, so that each is stored only if the group is still the recorded one. The record has only the
+ * latest changes. It names a blob, the base, which begins with all claims and gets the older changes as further pieces. So a change costs
+ * the same however many claims there are.
  *
- * <p><b>Threads.</b> The control queue.
+ * <p><b>Threads.</b> The control queue, and one call at a time.
  */
 final class ClaimWriter {
 
-    /** Bytes of claims that each renewal may write again. */
-    static final int RESTING_BYTES = 8 << 10;
+    /** A record of this size may be written each second for ever. */
+    static final int RESTING_BYTES = 768;
 
-    /** Bytes of claims that the record may have until the next blob is due. */
-    static final int MAX_BYTES = 128 << 10;
+    /** The changes move to the base once the writes have carried so many bytes of them beyond that size. */
+    static final int MAX_CARRIED_BYTES = 4 << 10;
 
-    private static final Duration BLOB_PAUSE = Duration.ofSeconds(30);
+    /** A base gets one piece for so many of its first bytes, and is then written anew. That is a piece's share of the cost. */
+    static final int BYTES_PER_PIECE = 2 << 10;
 
-    private final StoreContext context;
+    /** A small base gets so many pieces all the same, since a new one costs further calls. */
+    static final int MIN_ADDED_PIECES = 16;
+
+    /** The next group reads each piece before it begins. */
+    static final int MAX_ADDED_PIECES = 2_048;
+
     private final Blobs blobs;
     private final String memberId;
-    private @Nullable Spill base;
+    private @Nullable Base base;
+    private @Nullable Addition addition;
+    private long carriedBytes;
 
-    private record Spill(BlobName name, Inventory inventory, long nanos) {}
+    /** A blob that has the claims of this inventory, and the name with which the blob began. */
+    private record Base(BlobName name, Inventory inventory, BlobName first) {
 
-    ClaimWriter(StoreContext context, Blobs blobs, String memberId) {
-        this.context = context;
+        boolean isFull() {
+            long pieces = Math.max(MIN_ADDED_PIECES, first.getBytes() / BYTES_PER_PIECE);
+            return name.getPieces() - first.getPieces() >= Math.min(pieces, MAX_ADDED_PIECES)
+                    || name.getBytes() - first.getBytes() >= pieces * BYTES_PER_PIECE;
+        }
+    }
+
+    /** The latest bytes of a base, until a stored record names them. */
+    private record Addition(Base result, ByteString bytes) {}
+
+    ClaimWriter(Blobs blobs, String memberId) {
         this.blobs = blobs;
         this.memberId = memberId;
     }
@@ -45,26 +63,72 @@ final class ClaimWriter {
     /** The blob may be gone: another leader has written the record, or the store was turned back. */
     void forgetBase() {
         base = null;
+        addition = null;
     }
 
+    /** {@code record} continues the one that the store has. */
     Mono<GroupRecord.Builder> into(GroupRecord.Builder record, Inventory now) {
-        Spill known = base;
-        StoredClaims changed =
-                difference(now, known == null ? Map.of() : known.inventory().parts());
-        boolean isBlobDue = known == null || context.since(known.nanos()).compareTo(BLOB_PAUSE) >= 0;
-        if (changed.getSerializedSize() <= (isBlobDue ? RESTING_BYTES : MAX_BYTES)) {
-            return Mono.just(
-                    (known == null ? record.clearClaimsBase() : record.setClaimsBase(known.name())).setClaims(changed));
+        Addition open = addition;
+        if (open != null && !record.getClaimsBase().equals(open.result().name())) {
+            // The failed write may still land, so its piece can never get other bytes.
+            return append(open).then(Mono.defer(() -> place(record, now)));
         }
-        return blobs.write(
-                        Blobs.CLAIMS,
-                        now.position(),
-                        memberId,
-                        difference(now, Map.of()).toByteString())
-                .map(name -> {
-                    base = new Spill(name, now, context.nanoTime());
-                    return record.setClaimsBase(name).setClaims(difference(now, now.parts()));
-                });
+        addition = null;
+        return place(record, now);
+    }
+
+    /** For the last write of a stop, which has little time and is not repeated each second. */
+    Mono<GroupRecord.Builder> intoLast(GroupRecord.Builder record, Inventory now) {
+        GroupRecord.Builder whole = withChanges(record.clone(), now);
+        return whole.getClaims().getSerializedSize() <= Blobs.PIECE_BYTES ? Mono.just(whole) : into(record, now);
+    }
+
+    private Mono<GroupRecord.Builder> place(GroupRecord.Builder record, Inventory now) {
+        StoredClaims changes = withChanges(record, now).getClaims();
+        if (changes.getPartsList().stream().allMatch(part -> part.getValuesCount() + part.getRemovedCount() == 0)) {
+            return Mono.just(record);
+        }
+        int excess = Math.max(0, record.build().getSerializedSize() - RESTING_BYTES);
+        carriedBytes += Math.min(excess, changes.getSerializedSize());
+        Base known = base;
+        boolean isFull = known != null && known.isFull();
+        if (carriedBytes < MAX_CARRIED_BYTES && !isFull) {
+            return Mono.just(record);
+        }
+        Mono<Void> moved = known == null || isFull ? writeBase(now) : append(additionTo(known, changes, now));
+        return moved.then(Mono.fromSupplier(() -> withChanges(record, now)));
+    }
+
+    private static Addition additionTo(Base known, StoredClaims changes, Inventory now) {
+        ByteString bytes = changes.toByteString();
+        return new Addition(new Base(Blobs.extended(known.name(), bytes.size()), now, known.first()), bytes);
+    }
+
+    private Mono<Void> append(Addition next) {
+        addition = next;
+        return blobs.append(Blobs.CLAIMS, next.result().name(), next.bytes())
+                .doOnSuccess(done -> written(next.result()));
+    }
+
+    private Mono<Void> writeBase(Inventory now) {
+        addition = null;
+        ByteString all = difference(now, Map.of()).toByteString();
+        return blobs.write(Blobs.CLAIMS, now.position(), memberId, all)
+                .doOnNext(name -> written(new Base(name, now, name)))
+                .then();
+    }
+
+    private void written(Base next) {
+        base = next;
+        carriedBytes = 0;
+    }
+
+    private GroupRecord.Builder withChanges(GroupRecord.Builder record, Inventory now) {
+        Base known = base;
+        return known == null
+                ? record.clearClaimsBase().setClaims(difference(now, Map.of()))
+                : record.setClaimsBase(known.name())
+                        .setClaims(difference(now, known.inventory().parts()));
     }
 
     private static StoredClaims difference(Inventory now, Map<String, Claimant.Claims> before) {
@@ -83,22 +147,5 @@ final class ClaimWriter {
                     .forEach(part::addRemoved);
         });
         return all.build();
-    }
-
-    /** All claims that this record stands for, by the name of each part. */
-    static Mono<Map<String, Map<String, byte[]>>> read(GroupRecord record, Blobs blobs) {
-        String name = Blobs.recordOf(Blobs.CLAIMS, record.getClaimsBase(), 0);
-        Mono<StoredClaims> base = record.hasClaimsBase()
-                ? blobs.read(Blobs.CLAIMS, record.getClaimsBase())
-                        .map(bytes -> Envelope.parse(name, StoredClaims.parser(), bytes))
-                        .switchIfEmpty(Mono.error(() -> UnreadableException.damaged(name, "it is missing")))
-                : Mono.empty();
-        return base.concatWith(Mono.just(record.getClaims()))
-                .flatMapIterable(StoredClaims::getPartsList)
-                .collect(TreeMap::new, (all, part) -> {
-                    Map<String, byte[]> claims = all.computeIfAbsent(part.getPart(), absent -> new TreeMap<>());
-                    part.getValuesMap().forEach((key, value) -> claims.put(key, value.toByteArray()));
-                    part.getRemovedList().forEach(claims::remove);
-                });
     }
 }

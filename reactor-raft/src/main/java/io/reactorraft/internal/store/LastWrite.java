@@ -9,8 +9,10 @@ import io.reactorraft.proto.Member.Stage;
 import io.reactorraft.proto.StatePosition;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -27,6 +29,9 @@ public final class LastWrite {
     /** Beyond the grace of the stop. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    /** A save that takes longer may use up the patience. So the end of the group is then marked beside the save. */
+    static final Duration MARK_AFTER = Duration.ofSeconds(3);
+
     private static final Logger LOG = LoggerFactory.getLogger(LastWrite.class);
     private static final Duration RETRY = Duration.ofMillis(100);
 
@@ -35,7 +40,7 @@ public final class LastWrite {
     private final String id;
     private final long ledTerm;
     private final boolean hasLeader;
-    private final ClaimWriter claims;
+    private final @Nullable Renewals renewals;
 
     /** Ends the member's lease. */
     public LastWrite(StoreAccess store, String id, MemberLease lease) {
@@ -44,7 +49,7 @@ public final class LastWrite {
         this.id = id;
         this.ledTerm = lease.electedTerm();
         this.hasLeader = ledTerm == 0 && store.health().isRenewed();
-        this.claims = new ClaimWriter(context, store.blobs(), id);
+        this.renewals = lease.renewals();
         lease.end();
     }
 
@@ -88,18 +93,29 @@ public final class LastWrite {
     private Mono<Void> leave(AppliedView state, long lastIndex) {
         GroupOrigin group = Origins.of(state.roster());
         boolean isLast = ledTerm != 0 && !canOthersGoOn(state.roster());
-        return save(state).singleOptional().flatMap(saved -> {
-            if (saved.isEmpty() && !isLast) {
-                return Mono.empty();
+        Function<Optional<BlobName>, Mono<Void>> write = saved -> change(seen -> {
+            GroupRecord.Builder record = seen.record().toBuilder();
+            saved.ifPresent(name -> StateSaver.publish(record, name));
+            if (isLast && seen.mayBeRenewedBy(group, ledTerm)) {
+                return ended(seen, record.build(), state, lastIndex);
             }
-            return change(seen -> {
-                GroupRecord.Builder record = seen.record().toBuilder();
-                saved.ifPresent(name -> StateSaver.publish(record, name));
-                return isLast && seen.mayBeRenewedBy(group, ledTerm)
-                        ? ended(record.build(), state, lastIndex)
-                        : Mono.just(record);
-            });
+            return Mono.just(
+                    isLast && seen.wasEndedBy(group, ledTerm)
+                            ? record.setStateIsFinal(isFinal(record.getState(), state, lastIndex))
+                            : record);
         });
+        // The next group begins at this mark. It yields to this instance, whose port answers until the save is over.
+        Mono<Void> earlyMark = context.pause(MARK_AFTER)
+                .filter(due -> isLast)
+                .flatMap(due -> write.apply(Optional.empty()))
+                .onErrorComplete();
+        return Mono.firstWithSignal(save(state).singleOptional(), earlyMark.then(Mono.<Optional<BlobName>>never()))
+                .filter(saved -> saved.isPresent() || isLast)
+                .flatMap(write);
+    }
+
+    private static boolean isFinal(BlobName saved, AppliedView state, long lastIndex) {
+        return state.index() >= lastIndex && saved.getPosition().equals(Positions.of(state));
     }
 
     private boolean canOthersGoOn(Roster roster) {
@@ -126,16 +142,16 @@ public final class LastWrite {
                         store.blobs().write(Blobs.STATE, position, id, bytes).doOnError(store.health()::failed)));
     }
 
-    private Mono<GroupRecord.Builder> ended(GroupRecord before, AppliedView state, long lastIndex) {
+    private Mono<GroupRecord.Builder> ended(Sighting seen, GroupRecord before, AppliedView state, long lastIndex) {
         return onApplyThread(() -> Inventory.of(context.machines(), state)).flatMap(inventory -> {
             GroupRecord.Builder record = inventory
                     .boundsInto(Renewals.continued(before, ledTerm))
                     .setLeaseMillis(0)
-                    .setStateIsFinal(state.index() >= lastIndex
-                            && before.getState().getPosition().equals(inventory.position()));
+                    .setStateIsFinal(isFinal(before.getState(), state, lastIndex));
+            ClaimWriter claims = renewals == null ? new ClaimWriter(store.blobs(), id) : renewals.claimsAfter(seen);
             // An entry that is not applied here may have granted a lock on another member.
             boolean mayBeHeld = inventory.isHeld() || state.index() < lastIndex;
-            return claims.into(mayBeHeld ? record : record.setHoldMillis(0), inventory);
+            return claims.intoLast(mayBeHeld ? record : record.setHoldMillis(0), inventory);
         });
     }
 

@@ -101,6 +101,12 @@ public final class MemberLease implements GroupLease {
         return electedTerm;
     }
 
+    /** Null unless this member leads, or led when it stopped. */
+    @Nullable
+    Renewals renewals() {
+        return renewals;
+    }
+
     @Override
     public void whenHeld(String peerId, Runnable read) {
         if (holds(electedTerm)) {

@@ -57,7 +57,7 @@ final class Renewals {
         this.member = member;
         this.term = term;
         this.renewed = renewed;
-        this.claims = new ClaimWriter(context, store.blobs(), member.id());
+        this.claims = new ClaimWriter(store.blobs(), member.id());
         this.saver = new StateSaver(store, member);
         this.renewedNanos = context.nanoTime();
     }
@@ -134,7 +134,8 @@ final class Renewals {
     }
 
     private void noticeLoss(Sighting seen) {
-        if (seen.version() < written.version()) {
+        if (seen.version() < written.version()
+                || seen.record().getRenewals() < written.record().getRenewals()) {
             claims.forgetBase();
             saver.forget();
         }
@@ -181,7 +182,9 @@ final class Renewals {
     private void confirmed(Sighting after, @Nullable Inventory inventory, long sentNanos, long sentMillis) {
         GroupRecord record = after.record();
         boolean namesOtherBlobs = !record.getState().equals(written.record().getState())
-                || !record.getClaimsBase().equals(written.record().getClaimsBase());
+                || !record.getClaimsBase()
+                        .getWriter()
+                        .equals(written.record().getClaimsBase().getWriter());
         written = after;
         isCurrent = true;
         renewedNanos = context.nanoTime();
@@ -196,6 +199,12 @@ final class Renewals {
         }
         store.health().reported(report());
         renewed.run();
+    }
+
+    /** After the end, the last write goes on from the claims that this leader has stored. */
+    ClaimWriter claimsAfter(Sighting seen) {
+        noticeLoss(seen);
+        return claims;
     }
 
     /** The term is over. A write that is under way may still land, and the next leader reads again if it does. */

@@ -22,14 +22,17 @@ public final class SharedRecord {
     private final StoreContext context;
     private final StoreCalls calls;
     private final StoreHealth health;
+    private final StoreClock clock;
+    private final RenewalWatch watch;
     private volatile Sighting latest = Sighting.NONE;
-    private @Nullable Long firstSeenNanos;
     private @Nullable Long writeFailedNanos;
 
     SharedRecord(StoreCalls calls, StoreHealth health) {
         this.context = calls.context();
         this.calls = calls;
         this.health = health;
+        this.clock = new StoreClock(calls);
+        this.watch = new RenewalWatch(context);
     }
 
     public Sighting latest() {
@@ -40,6 +43,7 @@ public final class SharedRecord {
     public Mono<Sighting> read() {
         return Mono.defer(() -> {
             long known = latest.version();
+            clock.readIfDue();
             return calls.read(NAME)
                     .map(row -> see(
                             row.version(),
@@ -48,28 +52,55 @@ public final class SharedRecord {
                     .switchIfEmpty(
                             Mono.fromSupplier(() -> see(GroupStore.ABSENT, GroupRecord.getDefaultInstance(), known)))
                     .doOnNext(seen -> health.readSucceeded())
-                    .doOnError(this::failed);
+                    .doOnError(error -> failed(error, false));
         });
     }
 
-    /** Empty if the record has changed. After an error the write may have happened: read again. */
-    public Mono<Sighting> replace(Sighting before, GroupRecord next) {
+    /** The same, for one who waits for the lease. It takes a second call if the renewal may be older than this instance knows. */
+    public Mono<Sighting> readWithAge() {
+        return read().flatMap(seen -> watch.lacksAge() && seen.isDated()
+                ? clock.read().map(storeMillis -> aged(seen, storeMillis)).defaultIfEmpty(seen)
+                : Mono.just(seen));
+    }
+
+    /** The store's time is from after the write, so a clock that was set back only makes the record younger. */
+    private Sighting aged(Sighting seen, long storeMillis) {
+        if (latest.version() == seen.version() && watch.lacksAge()) {
+            watch.hasAge(Duration.ofMillis(storeMillis)
+                    .minusMillis(seen.record().getWritten().getStoreMillis()));
+            latest = latest.withUnrenewedFor(watch.unrenewedFor());
+        }
+        return latest;
+    }
+
+    /** Gives the record the time of this write. Empty if the record has changed. After an error the write may have happened: read again. */
+    public Mono<Sighting> replace(Sighting before, GroupRecord content) {
         return Mono.defer(() -> {
             // Versions follow the clock, so a record that was deleted does not come back with a version that somebody
             // expects.
             long version = Math.max(before.version() + 1, context.millis() * VERSIONS_PER_MILLI);
+            GroupRecord next = dated(content, version);
             return calls.replace(NAME, before.version(), version, next.toByteString())
                     .doOnNext(isWritten -> {
                         writeFailedNanos = null;
                         health.writeEnded("");
+                        clock.readIfDue();
                     })
                     .mapNotNull(isWritten -> isWritten ? see(version, next, before.version()) : null)
                     .doOnError(error -> {
                         writeFailedNanos = context.nanoTime();
                         health.writeEnded(StoreContext.reason(error));
                     })
-                    .doOnError(this::failed);
+                    .doOnError(error -> failed(error, true));
         });
+    }
+
+    private GroupRecord dated(GroupRecord content, long version) {
+        GroupRecord.Builder record = content.toBuilder().clearWritten();
+        clock.upperBound()
+                .ifPresent(
+                        millis -> record.getWrittenBuilder().setVersion(version).setStoreMillis(millis));
+        return record.build();
     }
 
     /** False for a while after a failed write. A full or read-only store answers reads, and the leadership would go round. */
@@ -77,9 +108,9 @@ public final class SharedRecord {
         return writeFailedNanos == null || context.since(writeFailedNanos).compareTo(REFUSAL_LIFE) > 0;
     }
 
-    /** The store may have failed the leader, too. So the leader gets a whole lease to come back. */
-    private void failed(Throwable error) {
-        firstSeenNanos = null;
+    private void failed(Throwable error, boolean isWrite) {
+        watch.failed(isWrite);
+        clock.forget();
         health.failed(error);
     }
 
@@ -89,17 +120,17 @@ public final class SharedRecord {
         if (version < before.version() && !isTurnedBack) {
             return before; // a later call has overtaken this one
         }
-        if (isTurnedBack) {
-            health.turnedBack(version == GroupStore.ABSENT ? "was deleted" : "was replaced by an older one");
-        }
         boolean isSameRenewal = record.getOrigin().equals(before.record().getOrigin())
                 && record.getRenewals() == before.record().getRenewals();
-        long first = isSameRenewal && firstSeenNanos != null ? firstSeenNanos : context.nanoTime();
+        watch.saw(isSameRenewal && !isTurnedBack);
+        if (isTurnedBack) {
+            health.turnedBack(version == GroupStore.ABSENT ? "was deleted" : "was replaced by an older one");
+            watch.hasAge(Duration.ZERO); // the group has renewed since the time in this record
+        }
         long millis = (long) record.getLeaseMillis() + record.getHoldMillis();
         Duration lasts = Duration.ofMillis(
                 isSameRenewal || isTurnedBack ? Math.max(millis, before.lasts().toMillis()) : millis);
-        firstSeenNanos = first;
-        latest = new Sighting(version, record, context.since(first), lasts);
+        latest = watch.sighting(version, record, lasts);
         return latest;
     }
 }

@@ -9,21 +9,56 @@ import java.time.Duration;
  * The group's record, as one read or write has shown it.
  *
  * @param record the default instance if there is none
- * @param unrenewedFor for how long this instance has seen this very renewal, without a failed call
+ * @param unrenewedFor since this renewal, at least. It is the record's age, or the time since this instance first saw the renewal
+ * @param watchedFor for how long this instance has seen this renewal, since the last outage of the store
+ * @param undisturbedFor the same, since its last failed call
  * @param lasts how long after a renewal the group, or a holder of its grants, may be at work
  */
-public record Sighting(long version, GroupRecord record, Duration unrenewedFor, Duration lasts) {
+public record Sighting(
+        long version,
+        GroupRecord record,
+        Duration unrenewedFor,
+        Duration watchedFor,
+        Duration undisturbedFor,
+        Duration lasts) {
 
-    static final Sighting NONE =
-            new Sighting(GroupStore.ABSENT, GroupRecord.getDefaultInstance(), Duration.ZERO, Duration.ZERO);
+    static final Sighting NONE = new Sighting(
+            GroupStore.ABSENT,
+            GroupRecord.getDefaultInstance(),
+            Duration.ZERO,
+            Duration.ZERO,
+            Duration.ZERO,
+            Duration.ZERO);
 
     /** The same, so much later. A replace shows whether the record has stayed the same. */
     public Sighting after(Duration time) {
-        return new Sighting(version, record, unrenewedFor.plus(time), lasts);
+        return new Sighting(
+                version, record, unrenewedFor.plus(time), watchedFor.plus(time), undisturbedFor.plus(time), lasts);
     }
 
+    Sighting withUnrenewedFor(Duration time) {
+        return new Sighting(version, record, time, watchedFor, undisturbedFor, lasts);
+    }
+
+    /** Whether the record has the time of its own write. A leader of release 0.5 copies the time of an earlier write. */
+    boolean isDated() {
+        return record.hasWritten() && record.getWritten().getVersion() == version;
+    }
+
+    /** Whether all work of the group has been over for so long. From zero on, a takeover is safe. */
+    public boolean isOverFor(Duration time) {
+        return unrenewedFor.compareTo(lasts.plus(time)) >= 0;
+    }
+
+    /** Whether the group is over, and does not come back. After an outage a living group looks old, so its leader gets time to renew. */
     public boolean hasExpired() {
-        return unrenewedFor.compareTo(lasts) >= 0;
+        boolean hadTimeToRenew = record.getLeaseMillis() == 0 || undisturbedFor.compareTo(LeaseTimes.OVERDUE) >= 0;
+        return isOverFor(Duration.ZERO) && hadTimeToRenew;
+    }
+
+    /** Whether others have had so long to begin the next group. The record's age does not count, since they may not know it. */
+    public boolean hasYieldedFor(Duration time) {
+        return watchedFor.compareTo(lasts.plus(time)) >= 0;
     }
 
     /** Whether a leader may still serve under this renewal. */
@@ -34,6 +69,11 @@ public record Sighting(long version, GroupRecord record, Duration unrenewedFor, 
     /** Whether it names this group, and does not say that the group has ended. */
     public boolean names(GroupOrigin group) {
         return record.getOrigin().equals(group) && record.getLeaseMillis() > 0;
+    }
+
+    /** Whether the leader of this term has marked the end of this group. */
+    boolean wasEndedBy(GroupOrigin group, long term) {
+        return record.getOrigin().equals(group) && record.getLeaseMillis() == 0 && record.getTerm() == term;
     }
 
     /** Whether this member has taken the record over, and no leader has renewed it since. Then its group has never served. */

@@ -1,8 +1,6 @@
 package io.reactorraft.internal.store;
 
-import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.spi.GroupStore;
-import java.util.Map;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
@@ -14,6 +12,7 @@ public final class StoreAccess {
     private final SharedRecord record;
     private final Blobs blobs;
     private final SavedStates states;
+    private final ClaimReader claims;
     private final Secrets secrets;
 
     /** Calls nothing yet. {@code fatal} ends the node. */
@@ -23,6 +22,7 @@ public final class StoreAccess {
         this.record = new SharedRecord(calls, health);
         this.blobs = new Blobs(calls);
         this.states = new SavedStates(context, blobs, fatal);
+        this.claims = new ClaimReader(context, blobs);
         this.secrets = new Secrets(context);
     }
 
@@ -43,9 +43,8 @@ public final class StoreAccess {
         return calls.host();
     }
 
-    /** All claims that this record stands for, by the name of each part. */
-    public Mono<Map<String, Map<String, byte[]>>> claimsOf(GroupRecord read) {
-        return ClaimWriter.read(read, blobs);
+    public ClaimReader claims() {
+        return claims;
     }
 
     StoreContext context() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.RaftSchedulers;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
@@ -34,16 +35,25 @@ record StoreCalls(StoreContext context, GroupStore store, String group) {
         return call(store::host);
     }
 
+    /** Its duration is not measured, since a store without a clock answers without a call. */
+    Mono<Instant> time() {
+        return limited(store::time);
+    }
+
     private <T> Mono<T> call(Supplier<Mono<T>> request) {
         return Mono.defer(() -> {
             long began = context.nanoTime();
-            Mono<T> answer = Mono.defer(request)
-                    .contextWrite(callers -> Context.empty()) // it may hold a transaction or a tenant
-                    .subscribeOn(RaftSchedulers.offTimers())
-                    .cancelOn(RaftSchedulers.offTimers());
-            return context.within(GroupStore.PATIENCE, answer)
-                    .doOnSuccess(done -> context.record(Metric.STORE_CALL_DURATION, context.nanoTime() - began))
-                    .doOnError(error -> context.record(Metric.STORE_CALL_FAILURES, 1));
+            return limited(request)
+                    .doOnSuccess(done -> context.record(Metric.STORE_CALL_DURATION, context.nanoTime() - began));
         });
+    }
+
+    private <T> Mono<T> limited(Supplier<Mono<T>> request) {
+        Mono<T> answer = Mono.defer(request)
+                .contextWrite(callers -> Context.empty()) // it may hold a transaction or a tenant
+                .subscribeOn(RaftSchedulers.offTimers())
+                .cancelOn(RaftSchedulers.offTimers());
+        return context.within(GroupStore.PATIENCE, answer)
+                .doOnError(error -> context.record(Metric.STORE_CALL_FAILURES, 1));
     }
 }

@@ -4,6 +4,7 @@
  * <pre>
  *   MemberLease ─▶ Renewals, on the leader ─┬─▶ ClaimWriter ─┬─▶ SharedRecord, Blobs ─▶ Envelope ─▶ the store
  *                  LastWrite, at a stop ────┴─▶ SavedStates ─┘
+ *                  ClaimReader, at a takeover ─▶ Blobs
  * </pre>
  *
  * <p><b>Threads.</b> The control queue of the instance. State machines are called on the apply thread.

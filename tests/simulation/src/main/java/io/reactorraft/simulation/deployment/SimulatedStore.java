@@ -3,11 +3,15 @@ package io.reactorraft.simulation.deployment;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.testkit.SimulatedProcess;
 import io.reactorraft.testkit.SimulatedWorld;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,6 +32,10 @@ final class SimulatedStore {
     private final Map<SimulatedProcess, Fault> ownFaults = new HashMap<>();
     private final List<Consumer<Write>> watchers = new ArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
+    private final Set<SimulatedProcess> ofOldRelease = new HashSet<>();
+    private boolean hasClock;
+    private boolean mixesReleases;
+    private Instant clockAtStart;
     private Predicate<Write> holds = write -> false;
     private Fault fault = Fault.NONE;
     private long calls;
@@ -37,6 +45,8 @@ final class SimulatedStore {
         NONE,
         /** A call takes up to 200 ms each way. */
         BUSY,
+        /** One call in twenty fails. */
+        RARE_ERRORS,
         /** Every change fails, as after a failover to a replica. */
         READ_ONLY,
         /** A call takes up to two seconds each way. */
@@ -61,10 +71,34 @@ final class SimulatedStore {
     SimulatedStore(Stage stage) {
         this.stage = stage;
         this.world = stage.world();
+        this.hasClock = world.percent(80);
+        this.mixesReleases = world.percent(25);
+        this.clockAtStart = Instant.ofEpochSecond(world.between(1_600_000_000, 1_800_000_000));
     }
 
     GroupStore of(SimulatedProcess process) {
+        if (mixesReleases && world.percent(50)) {
+            runOldRelease(process);
+        }
         return new Connection(process);
+    }
+
+    /** The process treats the record's time as release 0.5 does: it never asks for the time, and copies the time that it finds. */
+    void runOldRelease(SimulatedProcess process) {
+        ofOldRelease.add(process);
+    }
+
+    /** From now on the store has a clock, and all processes use it. A leader notices that within 12 s. */
+    void tellAge() {
+        hasClock = true;
+        mixesReleases = false;
+        ofOldRelease.clear();
+    }
+
+    /** Another server takes over, whose clock is so far ahead. */
+    void shiftClock(Duration ahead) {
+        world.tell("store", () -> "has a clock that is ahead by " + ahead);
+        clockAtStart = clockAtStart.plus(ahead);
     }
 
     /** The records by name, as an operator can read and change them. */
@@ -122,8 +156,11 @@ final class SimulatedStore {
                 () -> (fits ? "takes " : "refuses ") + write.name + " " + write.value.version() + " from "
                         + write.by.address());
         if (fits) {
-            records.put(write.name, write.value);
-            watchers.forEach(watcher -> watcher.accept(write));
+            Write stored = write.isOfRecord() && present != null && ofOldRelease.contains(write.by)
+                    ? new Write(write.by, write.name, StoredRecords.withTimeOf(present, write.value))
+                    : write;
+            records.put(stored.name, stored.value);
+            watchers.forEach(watcher -> watcher.accept(stored));
         }
         return fits;
     }
@@ -167,6 +204,13 @@ final class SimulatedStore {
                     .then();
         }
 
+        @Override
+        public Mono<Instant> time() {
+            return Mono.defer(() -> hasClock && !ofOldRelease.contains(process)
+                    ? call(false, null, () -> clockAtStart.plusNanos(world.now()))
+                    : Mono.empty());
+        }
+
         /** A call that is on its way arrives, even if it is cancelled or its process ends. */
         private <T> Mono<T> call(boolean changes, @Nullable Write write, Supplier<T> effect) {
             return Mono.create(sink -> {
@@ -175,7 +219,9 @@ final class SimulatedStore {
                 Answer<T> answer = new Answer<>(process, sink);
                 if (write != null && holds.test(write)) {
                     held.add(() -> answer.after(travel(now), effect.get()));
-                } else if (now == Fault.REFUSES || (now == Fault.READ_ONLY && changes)) {
+                } else if (now == Fault.REFUSES
+                        || (now == Fault.READ_ONLY && changes)
+                        || (now == Fault.RARE_ERRORS && world.percent(5))) {
                     answer.after(travel(now), null);
                 } else if (now == Fault.WRITES_LATE && changes && world.percent(50)) {
                     stage.count(Reached.LATE_WRITE);

@@ -42,21 +42,79 @@ final class StoreRaces {
         return true;
     }
 
-    /** The newcomer cannot ask the members, and gets the store back first. */
+    /** The newcomer cannot ask the members, and gets the store back a moment before them. The port of a dead member may refuse. */
     static boolean takeoverRacesTheFirstRenewal(StoreScene scene) {
         scene.keepGroup("the store was away for all", () -> {
-            List<Instance> members = scene.stage.running();
-            members.forEach(each -> scene.store.fail(each, SimulatedStore.Fault.REFUSES));
+            List<Instance> followers = scene.allBut(scene.leader());
+            scene.stage.running().forEach(each -> scene.store.fail(each, SimulatedStore.Fault.REFUSES));
+            if (followers.size() > 1) {
+                scene.controller.kill(followers.get(0));
+            }
             scene.stage.pass(100);
-            Instance newcomer = scene.controller.start();
-            scene.faults.moveTo(newcomer, 1, true);
-            scene.stage.pass(1_000);
-            scene.store.fail(scene.anyOutage());
-            scene.stage.pass(25_000);
-            scene.store.fail(SimulatedStore.Fault.NONE);
-            scene.stage.pass(5_000);
+            scene.controller.startOnSide(1);
+            Instance newcomer = startAroundAnOutage(scene);
+            scene.stage.pass(1_900);
+            scene.store.heal();
+            scene.stage.pass(3_000);
             scene.controller.kill(newcomer);
         });
+        return true;
+    }
+
+    /** The newcomer reaches the members, who get the store back well after it. However old the record is, the newcomer yields. */
+    static boolean membersGetTheStoreLast(StoreScene scene) {
+        scene.store.tellAge();
+        scene.stage.pass(12_000);
+        scene.keepGroup("the store was away for all", () -> {
+            scene.stage.running().forEach(each -> scene.store.fail(each, SimulatedStore.Fault.REFUSES));
+            scene.stage.pass(10_000);
+            startAroundAnOutage(scene);
+            scene.stage.pass(15_000);
+        });
+        return true;
+    }
+
+    /** The instance starts before a long outage, or right after it. Returns at the end of that outage. */
+    private static Instance startAroundAnOutage(StoreScene scene) {
+        Instance early = scene.world.percent(50) ? scene.controller.start() : null;
+        scene.stage.pass(1_000);
+        scene.store.fail(scene.anyOutage());
+        scene.stage.pass(45_000);
+        scene.store.fail(SimulatedStore.Fault.NONE);
+        return early == null ? scene.controller.start() : early;
+    }
+
+    /** A living group is cut off, and a newcomer knows only by the record since when. The record must not look older than it is. */
+    static boolean newcomerTrustsTheAge(StoreScene scene) {
+        scene.store.tellAge();
+        scene.stage.pass(12_000);
+        List<Instance> members = scene.stage.running();
+        scene.holdLock(scene.world.oneOf(members));
+        if (scene.world.percent(33)) {
+            members.forEach(each -> scene.store.runOldRelease(each.process()));
+            scene.stage.pass(30_000);
+        } else if (scene.world.percent(50)) {
+            scene.store.fail(SimulatedStore.Fault.REFUSES);
+            scene.stage.pass(1_500);
+            scene.store.shiftClock(Duration.ofMinutes(scene.world.percent(75) ? 10 : -10));
+            scene.store.fail(SimulatedStore.Fault.NONE);
+        }
+        scene.stage.pass(scene.world.between(1_000, 5_000));
+        long renewals = scene.records.latest().getRenewals();
+        scene.stage.awaitMoment(2_000, () -> scene.records.latest().getRenewals() > renewals);
+        long renewed = scene.world.now();
+        long lasts = (long) scene.records.latest().getLeaseMillis()
+                + scene.records.latest().getHoldMillis();
+        members.forEach(scene::isolate);
+        scene.stage.pass(scene.world.between(0, 15_000));
+        scene.controller.start();
+        scene.expectTakeover(TAKEOVER_MILLIS);
+        if (scene.world.now() - renewed < Stage.nanos(lasts * 96 / 100)) { // the newcomer's clock may be fast
+            scene.world.violation("a group is replaced while its holders may still work");
+        }
+        askAll(scene, members);
+        scene.stage.pass(3_000);
+        scene.recover();
         return true;
     }
 

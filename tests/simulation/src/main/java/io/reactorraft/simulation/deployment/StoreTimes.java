@@ -65,8 +65,24 @@ final class StoreTimes {
     static boolean allDie(StoreScene scene) {
         Line saved = scene.writeAndAwaitSave();
         scene.lose(scene.stage.running());
+        boolean hasErrors = scene.world.percent(50);
+        scene.store.fail(hasErrors ? SimulatedStore.Fault.RARE_ERRORS : SimulatedStore.Fault.NONE);
         scene.controller.start();
-        scene.expectFiring("the death of all", 30_000);
+        scene.expectFiring("the death of all", hasErrors ? 50_000 : 30_000);
+        scene.recoverWith(saved);
+        return true;
+    }
+
+    /** The record's age spares the next instance the wait. If all ports refuse, that instance does not watch the record either. */
+    static boolean allDiedLongAgo(StoreScene scene) {
+        scene.store.tellAge();
+        scene.stage.pass(12_000);
+        Line saved = scene.writeAndAwaitSave();
+        boolean portsRefuse = scene.world.percent(50);
+        scene.stage.running().forEach(portsRefuse ? scene.controller::kill : scene.controller::vanish);
+        scene.stage.pass(60_000);
+        scene.controller.start();
+        scene.expectFiring("a start long after the death of all", portsRefuse ? 2_000 : 4_000);
         scene.recoverWith(saved);
         return true;
     }
@@ -113,6 +129,7 @@ final class StoreTimes {
             scene.succeed("a pause", instance -> scene.firings.pause(instance, job, true));
         }
         scene.writeAndAwaitSave();
+        scene.stage.pass(16_000); // an open run ends
         long before = scene.store.calls();
         scene.stage.pass(10_000);
         long calls = scene.store.calls() - before;

@@ -6,7 +6,9 @@ import com.google.protobuf.Parser;
 import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.proto.BlobName;
 import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.proto.PartClaims;
 import io.reactorraft.proto.StatePosition;
+import io.reactorraft.proto.StoredClaims;
 import io.reactorraft.proto.StoredState;
 import io.reactorraft.spi.GroupStore;
 import java.nio.ByteBuffer;
@@ -16,6 +18,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -74,9 +78,31 @@ final class StoredRecords {
         if (ORDER.compare(next.getClaims().getPosition(), latest.getClaims().getPosition()) < 0) {
             return "goes back to older claims";
         }
-        return records.keySet().containsAll(namesIn(next))
+        if (!records.keySet().containsAll(namesIn(next))) {
+            return "names " + namesIn(next) + ", and the store has " + records.keySet();
+        }
+        return baseOf(next).size() == next.getClaimsBase().getBytes()
                 ? null
-                : "names " + namesIn(next) + ", and the store has " + records.keySet();
+                : "names a base of claims whose pieces have another size";
+    }
+
+    /** The pieces in a row, as release 0.5 reads them. */
+    private ByteString baseOf(GroupRecord record) {
+        return piecesOf(CLAIMS, record.getClaimsBase())
+                .flatMap(name -> Stream.ofNullable(records.get(name)))
+                .map(piece -> ByteString.copyFrom(piece.value().position(HEAD_BYTES)))
+                .reduce(ByteString.EMPTY, ByteString::concat);
+    }
+
+    /** What the next group would know of the job; null: nothing. */
+    @Nullable
+    StoredJob claimOf(String job) {
+        StoredClaims base = parse(StoredClaims.parser(), baseOf(latest).asReadOnlyByteBuffer());
+        ByteString claim = null;
+        for (PartClaims part : base.toBuilder().mergeFrom(latest.getClaims()).getPartsList()) {
+            claim = part.getRemovedList().contains(job) ? null : part.getValuesOrDefault(job, claim);
+        }
+        return claim == null ? null : parse(StoredJob.parser(), claim.asReadOnlyByteBuffer());
     }
 
     private static List<String> namesIn(GroupRecord record) {
@@ -84,9 +110,7 @@ final class StoredRecords {
         if (record.hasState()) {
             names.add(nameOf(STATE, record.getState()));
         }
-        if (record.hasClaimsBase()) {
-            names.add(nameOf(CLAIMS, record.getClaimsBase()));
-        }
+        piecesOf(CLAIMS, record.getClaimsBase()).forEach(names::add);
         return names;
     }
 
@@ -97,8 +121,16 @@ final class StoredRecords {
 
     /** A simulated state has one piece. */
     private static String nameOf(String kind, BlobName name) {
+        return nameOf(kind, name, 0);
+    }
+
+    private static Stream<String> piecesOf(String kind, BlobName name) {
+        return IntStream.range(0, name.getPieces()).mapToObj(piece -> nameOf(kind, name, piece));
+    }
+
+    private static String nameOf(String kind, BlobName name, int piece) {
         return kind + name.getPosition().getFirstTerm() + "-"
-                + name.getPosition().getIndex() + "-" + name.getWriter() + "-0";
+                + name.getPosition().getIndex() + "-" + name.getWriter() + "-" + piece;
     }
 
     /** The number of the {@link Line} that is saved, which ends the state's bytes; 0: none is saved. */
@@ -134,12 +166,31 @@ final class StoredRecords {
                 .put(before.value())
                 .flip();
         bytes.putInt(0, bytes.getInt(0) + (isOfLaterRelease ? 1 : 0));
-        CRC32C sum = new CRC32C();
-        sum.update(bytes.duplicate().limit(Integer.BYTES));
-        sum.update(name.getBytes(StandardCharsets.UTF_8));
-        sum.update(bytes.duplicate().position(HEAD_BYTES));
-        bytes.putInt(Integer.BYTES, (int) sum.getValue() + (isOfLaterRelease ? 0 : 1));
+        bytes.putInt(Integer.BYTES, checksum(name, bytes) + (isOfLaterRelease ? 0 : 1));
         records.put(name, new GroupStore.Versioned(before.version(), bytes));
+    }
+
+    /** The next version of the group's record, with the time of the version before it. */
+    static GroupStore.Versioned withTimeOf(GroupStore.Versioned before, GroupStore.Versioned next) {
+        GroupRecord copied = parse(GroupRecord.parser(), before);
+        GroupRecord.Builder record = parse(GroupRecord.parser(), next).toBuilder();
+        byte[] body = (copied.hasWritten() ? record.setWritten(copied.getWritten()) : record.clearWritten())
+                .build()
+                .toByteArray();
+        ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + body.length)
+                .put(next.value().limit(HEAD_BYTES))
+                .put(body)
+                .flip();
+        return new GroupStore.Versioned(
+                next.version(), bytes.putInt(Integer.BYTES, checksum(SimulatedStore.RECORD, bytes)));
+    }
+
+    private static int checksum(String name, ByteBuffer value) {
+        CRC32C sum = new CRC32C();
+        sum.update(value.duplicate().limit(Integer.BYTES));
+        sum.update(name.getBytes(StandardCharsets.UTF_8));
+        sum.update(value.duplicate().position(HEAD_BYTES));
+        return (int) sum.getValue();
     }
 
     private static <T> T parse(Parser<T> parser, GroupStore.Versioned record) {

@@ -1,9 +1,18 @@
 package io.reactorraft.internal.discovery;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.testkit.InMemoryGroupStore;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.zip.CRC32C;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -15,6 +24,14 @@ final class SwitchedStore implements GroupStore {
     final InMemoryGroupStore records;
     boolean isAway;
     int calls;
+    long sentBytes;
+    Mono<Instant> clock = Mono.empty();
+
+    /** A call for the record of this name waits for the result, and fails with it. */
+    Function<String, Mono<?>> beforeRead = name -> Mono.empty();
+
+    /** Stands between the caller and the write of the record of this name. */
+    BiFunction<String, Mono<Boolean>, Mono<Boolean>> aroundWrite = (name, write) -> write;
 
     SwitchedStore(InMemoryGroupStore records) {
         this.records = records;
@@ -29,7 +46,7 @@ final class SwitchedStore implements GroupStore {
 
     @Override
     public Mono<GroupStore.Versioned> read(String group, String name) {
-        return call().then(records.read(group, name));
+        return call().then(Mono.defer(() -> beforeRead.apply(name))).then(records.read(group, name));
     }
 
     @Override
@@ -37,7 +54,41 @@ final class SwitchedStore implements GroupStore {
         if (next.value().remaining() > MAX_VALUE_BYTES || name.length() > MAX_NAME_LENGTH) {
             throw new AssertionError("the record " + name + " is too large");
         }
-        return call().then(records.replace(group, name, expectedVersion, next));
+        sentBytes += next.value().remaining();
+        return call().then(aroundWrite.apply(name, records.replace(group, name, expectedVersion, next)));
+    }
+
+    @Override
+    public Mono<Instant> time() {
+        return clock.delayUntil(now -> call());
+    }
+
+    private GroupStore.Versioned groupRow() {
+        return records.read(GROUP, "group").blockOptional().orElseThrow();
+    }
+
+    /** The group's record. */
+    GroupRecord record() {
+        try {
+            return GroupRecord.parseFrom(groupRow().value().position(8));
+        } catch (InvalidProtocolBufferException garbled) {
+            throw new AssertionError(garbled);
+        }
+    }
+
+    /** Writes the next version of the group's record, as another program would. */
+    void edit(UnaryOperator<GroupRecord.Builder> change) {
+        byte[] body = change.apply(record().toBuilder()).build().toByteArray();
+        CRC32C sum = new CRC32C();
+        sum.update(new byte[] {0, 0, 0, 1});
+        sum.update("group".getBytes(StandardCharsets.UTF_8));
+        sum.update(body);
+        ByteBuffer sealed = ByteBuffer.allocate(8 + body.length)
+                .putInt(1)
+                .putInt((int) sum.getValue())
+                .put(body)
+                .flip();
+        put("group", new GroupStore.Versioned(groupRow().version() + 1, sealed));
     }
 
     @Override
