@@ -56,8 +56,22 @@ enum Dialect {
 
     /** A query with at least one row. The first column is null on a read-only server, and the others are null if no record matches. */
     String select(String columns, String condition) {
-        return "SELECT CASE WHEN " + isPrimary + " THEN 'primary' END AS server_role, " + columns
-                + " FROM (SELECT 1 AS n) one_row LEFT JOIN reactor_raft ON " + condition;
+        return selectWithRole(columns) + " FROM (SELECT 1 AS n) one_row LEFT JOIN reactor_raft ON " + condition;
+    }
+
+    /** A query with that first column, and the server's time in milliseconds since 1970. The session's time zone does not matter. */
+    String timeQuery() {
+        return selectWithRole(
+                switch (this) {
+                    case POSTGRESQL -> "CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000 AS BIGINT) AS millis";
+                    case MYSQL ->
+                        "TIMESTAMPDIFF(MICROSECOND, '1970-01-01 00:00:00', UTC_TIMESTAMP(3)) DIV 1000 AS millis";
+                    case H2 -> "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS BIGINT) AS millis";
+                });
+    }
+
+    private String selectWithRole(String columns) {
+        return "SELECT CASE WHEN " + isPrimary + " THEN 'primary' END AS server_role, " + columns;
     }
 
     /** An insert of these rows. PostgreSQL would log each lost race as an error. With the columns, it also refuses a table without the key. */

@@ -2,6 +2,7 @@ package io.reactorraft.sql;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -118,6 +119,13 @@ abstract class Table implements SqlGroupStore {
     @Override
     public Mono<String> host() {
         return call(link -> Mono.justOrEmpty(link.host())).onErrorComplete();
+    }
+
+    @Override
+    public Mono<Instant> time() {
+        return call(link -> link.query(link.dialect().timeQuery(), List.of(String.class, Long.class))
+                .map(rows -> requirePrimary(rows).get(0).get(1, Long.class).orElseThrow())
+                .map(Instant::ofEpochMilli));
     }
 
     @Override

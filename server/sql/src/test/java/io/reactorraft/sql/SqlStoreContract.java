@@ -8,6 +8,7 @@ import io.r2dbc.spi.IsolationLevel;
 import io.reactorraft.spi.GroupStore;
 import io.reactorraft.testkit.GroupStoreContract;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -206,6 +207,31 @@ abstract class SqlStoreContract extends GroupStoreContract {
             other.setAutoCommit(false);
             statement.execute("UPDATE reactor_raft SET version = 9");
             expect(store.read("g", "n"), value(1, "text"));
+        }
+    }
+
+    /** The server runs on this machine. Databases round to the millisecond in their own ways. */
+    @Test
+    void eachCallTellsThePresentTimeOfTheDatabase() {
+        Mono<Instant> time = store().time();
+        for (int call = 0; call < 20; call++) {
+            Instant before = Instant.now();
+            assertThat(time.block(SOON))
+                    .isBetween(before.minusMillis(1), Instant.now().plusMillis(1));
+        }
+    }
+
+    @Test
+    void theTimeIsTheSameInEveryTimeZone() throws SQLException {
+        try (var session = database.connect();
+                var statement = session.createStatement()) {
+            statement.execute(
+                    database.dialect() == Dialect.MYSQL ? "SET time_zone = '+09:00'" : "SET TIME ZONE 'Asia/Tokyo'");
+            long before = System.currentTimeMillis();
+            try (var row = statement.executeQuery(database.dialect().timeQuery())) {
+                assertThat(row.next()).isTrue();
+                assertThat(row.getLong(2)).isBetween(before - 1, System.currentTimeMillis() + 1);
+            }
         }
     }
 
