@@ -1,5 +1,7 @@
 package io.reactorraft.coordination;
 
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import reactor.core.publisher.Mono;
 
 /**
@@ -12,6 +14,16 @@ public interface JobTurn {
 
     /** The run has exceeded its timeout, and is about to be cancelled. May block. */
     default void interrupt() {}
+
+    /**
+     * Asked once work has ended that was cancelled, as it is when the session is lost. Work that cannot be cancelled goes on while its
+     * {@code cancel()} waits for it, and tells its outcome here. Must not block.
+     *
+     * @return empty if the work has succeeded, or else why it has failed. A {@link CancellationException} says that it was broken off
+     */
+    default Optional<Throwable> errorAfterCancel() {
+        return Optional.of(new CancellationException());
+    }
 
     /** Called once, whatever became of the turn. If the work still runs, an operator has freed the run. Must not block. */
     default void end() {}

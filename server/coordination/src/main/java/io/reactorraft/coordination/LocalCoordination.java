@@ -73,7 +73,7 @@ final class LocalCoordination implements Coordination, OnBackend {
     LocalCoordination start() {
         backend.ready().subscribe(nothing -> {}, impossible -> {}, owner::start);
         backend.ended().subscribe(nothing -> {}, impossible -> {}, owner::end);
-        backend.beforeStop(owner::leave);
+        backend.beforeStop(() -> owner.leave().then(jobs.lateOutcomesSent()));
         backend.onMembershipEnd(owner::leaveMembership);
         return this;
     }

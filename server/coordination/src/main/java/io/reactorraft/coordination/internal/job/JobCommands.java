@@ -20,7 +20,7 @@ public final class JobCommands {
 
     /** Changes no state under any version: see {@link Rules#THIRD}. */
     public static final JobCommand WANT_THIRD_RULES =
-            JobCommand.newBuilder().setRevision(Rules.LATEST_VERSION).build();
+            JobCommand.newBuilder().setRevision(Rules.THIRD_VERSION).build();
 
     private final Backend backend;
     private final Workers workers;

@@ -2,10 +2,13 @@ package io.reactorraft.coordination.internal.job;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.internal.state.JobRules;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.JobCommand;
+import io.reactorraft.coordination.proto.JobFinish;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.StoredJob;
+import io.reactorraft.coordination.proto.StoredRun;
 import java.time.Duration;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,7 @@ final class JobLink {
     private final Backend backend;
     private final JobCommands commands;
     private final JobChanges changes;
+    private final LateOutcomes lateOutcomes;
     private final Workers workers;
 
     /** The answer to a command, when it came, and when the command was sent. */
@@ -40,6 +44,11 @@ final class JobLink {
             return result.getJob().getThirdRules();
         }
 
+        /** Whether the group has refused this outcome only because it lacks version 4 of the rules. */
+        boolean stillLacks(JobFinish finish) {
+            return JobRules.takesLateOutcome(result.getJob().getJob(), finish);
+        }
+
         /** Null: the group knows no such job. */
         @Nullable
         StoredJob job() {
@@ -47,7 +56,14 @@ final class JobLink {
         }
     }
 
-    JobLink(String id, Backend backend, JobCommands commands, JobChanges changes, Workers workers) {
+    JobLink(
+            String id,
+            Backend backend,
+            JobCommands commands,
+            JobChanges changes,
+            LateOutcomes lateOutcomes,
+            Workers workers) {
+        this.lateOutcomes = lateOutcomes;
         this.commands = commands;
         this.changes = changes;
         this.id = id;
@@ -75,6 +91,21 @@ final class JobLink {
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY)
                         .filter(error -> !(error instanceof RaftException.Rejected))
                         .scheduler(workers.owner()));
+    }
+
+    /** As {@link LateOutcomes#keep}. */
+    Mono<Void> keep(JobFinish finish) {
+        return lateOutcomes.keep(id, finish, insist(JobCommand.newBuilder().setFinish(finish)));
+    }
+
+    /** As {@link LateOutcomes#sent}. */
+    Mono<Void> lateOutcomeSent() {
+        return lateOutcomes.sent(id);
+    }
+
+    /** Whether the instance of this broken-off run may be about to send the run's outcome. */
+    boolean mayGetLateOutcome(StoredRun run) {
+        return !run.getInstance().equals(backend.id()) && lateOutcomes.mayComeFromOthers();
     }
 
     /** A later reply tells whether the group has gone on to that version. */

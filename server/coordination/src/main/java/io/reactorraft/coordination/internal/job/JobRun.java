@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,7 +34,8 @@ import reactor.core.publisher.Sinks;
 
 /**
  * One try to run a job: takes the job's lock, waits for its turn, claims a firing, runs the work, records the outcome, and releases the
- * lock. If the session is lost on the way, the work is cancelled, and the group finds the run broken off. Thread-safe.
+ * lock. If the session is lost on the way, the work is cancelled, and the group finds the run broken off. An outcome that the work has
+ * reached all the same goes to {@link LateOutcomes}. Thread-safe.
  */
 final class JobRun {
     private static final Duration TURN_PAUSE = Duration.ofSeconds(1);
@@ -47,9 +49,15 @@ final class JobRun {
     private final JobEvents events;
     private final Function<? super Firing, ? extends Publisher<?>> work;
     private final AtomicBoolean decided = new AtomicBoolean();
-    private final AtomicBoolean hasOutcome = new AtomicBoolean();
+    private final AtomicReference<@Nullable JobFinish> outcome = new AtomicReference<>(); // the first one counts
     private final Disposable.Swap timer = Disposables.swap();
     private volatile @Nullable Firing firing;
+    private volatile @Nullable Begun begun;
+    private volatile boolean isCalled;
+    private volatile boolean isCancelled;
+    private volatile boolean isRecorded;
+
+    private record Begun(StoredRun run, long nanos) {}
 
     JobRun(
             JobPlan plan,
@@ -93,7 +101,7 @@ final class JobRun {
                         .publishOn(workers.signals())
                         .flatMap(grant -> action.apply(held, grant))
                         .takeUntilOther(held.lost()),
-                held -> lock.over(held).then(Mono.defer(() -> release(held))));
+                held -> lock.over(held, this::keepUnrecordedOutcome).then(Mono.defer(() -> release(held))));
     }
 
     private Mono<Void> release(LockedWork<Object> held) {
@@ -123,6 +131,7 @@ final class JobRun {
 
     private Flux<Object> call() {
         Firing claimed = Objects.requireNonNull(firing);
+        isCalled = true;
         return Flux.<Object>from(work.apply(claimed))
                 .contextWrite(context -> context.put(Firing.class, claimed).put(JobTurn.class, turn));
     }
@@ -152,46 +161,82 @@ final class JobRun {
     }
 
     private Mono<JobLink.Reply> run(LockedWork<Object> held, Grant grant, StoredRun run) {
-        long began = workers.nanoTime().getAsLong();
-        Sinks.One<JobFinish> timedOut = Sinks.one();
+        Begun now = new Begun(run, workers.nanoTime().getAsLong());
+        begun = now;
+        Sinks.Empty<Void> timedOut = Sinks.empty();
         plan.job()
                 .timeout()
                 .ifPresent(limit -> timer.update(Mono.delay(limit, workers.owner())
                         .publishOn(workers.cancels())
                         .subscribe(over -> timeOut(run, limit, timedOut))));
         return held.begin(grant)
+                .doOnCancel(() -> isCancelled = true)
+                .doOnComplete(() -> endedByItself(now, null))
+                .doOnError(error -> endedByItself(now, error))
+                .onErrorComplete()
                 .cancelOn(workers.cancels()) // the work's cancel() may block
                 .takeUntilOther(timedOut.asMono())
-                .then(Mono.defer(() -> Mono.justOrEmpty(ended(run, began, null))))
-                .onErrorResume(error -> Mono.justOrEmpty(ended(run, began, error)))
-                .switchIfEmpty(held.ended().then(timedOut.asMono()))
-                .flatMap(finish -> link.insist(JobCommand.newBuilder().setFinish(finish)));
+                .then(held.ended())
+                .then(Mono.defer(() -> record(Objects.requireNonNull(outcome.get()))));
     }
 
-    private void timeOut(StoredRun run, Duration limit, Sinks.One<JobFinish> timedOut) {
-        if (hasOutcome.compareAndSet(false, true)) {
-            TimeoutException error = new TimeoutException("the run took longer than its timeout of " + limit);
+    private Mono<JobLink.Reply> record(JobFinish finish) {
+        return link.insist(JobCommand.newBuilder().setFinish(finish))
+                .doOnNext(reply -> isRecorded = !reply.stillLacks(finish));
+    }
+
+    /** The work has ended, and the try is over. The group needs no word to find a run broken off. */
+    private Mono<Void> keepUnrecordedOutcome() {
+        Begun run = begun;
+        if (run == null || isRecorded) {
+            return Mono.empty();
+        }
+        if (outcome.get() == null && isCalled) {
+            ended(run, errorAfterCancel());
+        }
+        JobFinish finish = outcome.get();
+        return finish == null || finish.getOutcome() == RunOutcome.RUN_BROKEN_OFF ? Mono.empty() : link.keep(finish);
+    }
+
+    /** The turn is code of the application, which must not keep the lock from being released. */
+    private @Nullable Throwable errorAfterCancel() {
+        try {
+            return turn.errorAfterCancel().orElse(null);
+        } catch (RuntimeException thrown) {
+            return thrown;
+        }
+    }
+
+    private void timeOut(StoredRun run, Duration limit, Sinks.Empty<Void> timedOut) {
+        TimeoutException error = new TimeoutException("the run took longer than its timeout of " + limit);
+        if (outcome.compareAndSet(null, failed(run, error))) {
             events.timedOut(run, limit, error);
             try {
                 turn.interrupt();
             } finally {
-                timedOut.tryEmitValue(failed(run, error));
+                timedOut.tryEmitEmpty();
             }
         }
     }
 
-    /** Null: the run has timed out. */
-    private @Nullable JobFinish ended(StoredRun run, long beganNanos, @Nullable Throwable error) {
-        if (!hasOutcome.compareAndSet(false, true)) {
-            return null;
+    /** What work signals after its cancel may be the effect of that cancel, such as an interrupt. */
+    private void endedByItself(Begun run, @Nullable Throwable error) {
+        if (!isCancelled) {
+            ended(run, error);
         }
-        JobFinish.Builder finish = JobFinish.newBuilder().setFence(run.getFence());
+    }
+
+    /** Has no effect once the run has timed out. */
+    private void ended(Begun work, @Nullable Throwable error) {
+        JobFinish.Builder finish = JobFinish.newBuilder().setFence(work.run.getFence());
         if (error instanceof CancellationException) {
-            return finish.setOutcome(RunOutcome.RUN_BROKEN_OFF).build();
+            outcome.compareAndSet(
+                    null, finish.setOutcome(RunOutcome.RUN_BROKEN_OFF).build());
+        } else if (outcome.compareAndSet(
+                null, error == null ? finish.setOutcome(RunOutcome.RUN_SUCCEEDED).build() : failed(work.run, error))) {
+            Duration took = Duration.ofNanos(workers.nanoTime().getAsLong() - work.nanos);
+            events.tell(error == null ? JobEvent.Kind.SUCCEEDED : JobEvent.Kind.FAILED, work.run, took, error);
         }
-        Duration took = Duration.ofNanos(workers.nanoTime().getAsLong() - beganNanos);
-        events.tell(error == null ? JobEvent.Kind.SUCCEEDED : JobEvent.Kind.FAILED, run, took, error);
-        return error == null ? finish.setOutcome(RunOutcome.RUN_SUCCEEDED).build() : failed(run, error);
     }
 
     private static JobFinish failed(StoredRun run, Throwable error) {

@@ -3,6 +3,7 @@ package io.reactorraft.coordination.internal.job;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.JobEvent;
 import io.reactorraft.coordination.internal.job.JobLink.Reply;
+import io.reactorraft.coordination.internal.state.JobRules;
 import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.JobLook;
 import io.reactorraft.coordination.proto.StoredJob;
@@ -206,6 +207,8 @@ final class JobRunner {
             sleep(OTHERS_LOOK, true);
         } else if (known.hasOpen()) {
             awaitOpenRun(known, reply.clock());
+        } else if (JobRules.isUnreported(known.getLast()) && link.mayGetLateOutcome(known.getLast())) {
+            sleep(JobLink.RETRY_DELAY, false);
         } else {
             act(known, reply);
         }
@@ -309,7 +312,9 @@ final class JobRunner {
     private void ask(Mono<Reply> question, Consumer<Reply> answered) {
         long number = ++activities;
         sleeps = false;
-        activity.update(question.singleOptional()
+        activity.update(link.lateOutcomeSent()
+                .then(question)
+                .singleOptional()
                 .doOnError(error -> thread.execute(() -> failed(number, error)))
                 .onErrorComplete() // Reactor would log an error that comes after the job has ended
                 .subscribe(reply -> thread.execute(() -> ended(number, reply.orElse(null), answered))));

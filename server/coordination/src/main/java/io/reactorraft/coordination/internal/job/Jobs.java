@@ -33,6 +33,7 @@ public final class Jobs {
     private final JobCommands commands;
     private final JobChanges changes;
     private final Mono<Void> ended;
+    private final LateOutcomes lateOutcomes;
     private final Set<String> ids = new HashSet<>(); // on the job's thread
 
     public Jobs(Backend backend, LockOwner owner, Leaderships leaderships, Workers workers) {
@@ -44,10 +45,16 @@ public final class Jobs {
         this.commands = new JobCommands(backend, workers);
         this.changes = new JobChanges(backend, thread);
         this.ended = Mono.defer(backend::ended).cache();
+        this.lateOutcomes = new LateOutcomes(owner, workers, ended, LateOutcomes.MAX_KEPT);
     }
 
     public JobCommands commands() {
         return commands;
+    }
+
+    /** Completes once no job waits for an outcome that this process has kept. */
+    public Mono<Void> lateOutcomesSent() {
+        return lateOutcomes.allSent();
     }
 
     /** As {@code Coordination.schedule}. */
@@ -75,7 +82,7 @@ public final class Jobs {
         Scheduled(JobSpec job, Function<? super Firing, ? extends Publisher<?>> work, FluxSink<JobEvent> sink) {
             this.job = job;
             this.sink = sink;
-            JobLink link = new JobLink(job.id(), backend, commands, changes, workers);
+            JobLink link = new JobLink(job.id(), backend, commands, changes, lateOutcomes, workers);
             JobEvents events = new JobEvents(job.id(), sink::next);
             Function<Firing, Publisher<?>> inContext = firing -> Flux.from(work.apply(firing))
                     .contextWrite(inner -> Context.of(sink.contextView()).putAll(inner.readOnly()));

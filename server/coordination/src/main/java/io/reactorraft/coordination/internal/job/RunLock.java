@@ -8,9 +8,11 @@ import io.reactorraft.coordination.internal.state.JobMemory;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Kind;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * The lock that the runs of one job hold. Work that cannot be cancelled may outlast its session. Such work takes the lock again, so that
@@ -22,14 +24,28 @@ record RunLock(String job, LockOwner owner, Workers workers) {
     /** Work that can be cancelled has ended by then. */
     private static final Duration CANCEL_TIME = Duration.ofSeconds(1);
 
+    /** The release closes the run, so an outcome that is on its way gets this lead. In time, the outcome needs no version 4 of the rules. */
+    private static final Duration OUTCOME_LEAD = Duration.ofMillis(200);
+
     LockClaim ask() {
         return owner.claim(new LockClaim(Kind.LOCK, JobMemory.lockOf(job), AcquireTimeout.UNLIMITED, null));
     }
 
-    /** Completes once the work has ended, or an operator has freed its lock and the session's time is over. */
-    Mono<Void> over(LockedWork<?> work) {
-        return Mono.firstWithSignal(
-                work.ended(), Mono.defer(() -> lost(work.claim())).flatMap(this::freed));
+    /**
+     * Completes once the work has ended, or an operator has freed its lock and the session's time is over.
+     *
+     * @param sendOutcome is called when the work has ended. A lock that was lost is taken again until the result completes, so that no
+     *     other owner claims a run before the outcome has come
+     */
+    Mono<Void> over(LockedWork<?> work, Supplier<Mono<Void>> sendOutcome) {
+        Sinks.Empty<Void> over = Sinks.empty();
+        Mono<Void> releaseSoon = Mono.delay(OUTCOME_LEAD, workers.owner())
+                .doOnNext(due -> over.tryEmitEmpty())
+                .then(Mono.never());
+        Mono<Void> sent = work.ended().then(Mono.defer(sendOutcome).or(releaseSoon));
+        Mono.firstWithSignal(sent, Mono.defer(() -> lost(work.claim())).flatMap(this::freed))
+                .subscribe(nothing -> {}, over::tryEmitError, over::tryEmitEmpty);
+        return over.asMono();
     }
 
     private static Mono<LockClaim> lost(LockClaim claim) {

@@ -32,12 +32,27 @@ public enum Rules {
      * Version 3: a failed run is tried again, a job is forgotten on request, and the times of a job are set back. A group goes on to
      * this version only once a job asks for it. Until then, members of release 0.4 can come back.
      */
-    THIRD;
+    THIRD,
 
-    public static final int LATEST_VERSION = 3;
+    /**
+     * Version 4: the outcome of a run counts although the group has closed the run, unless a later run was claimed. A group goes on to
+     * this version only once such an outcome comes. Until then, members of release 0.5 can come back.
+     *
+     * <p>The version adds no field. A job looks as if its outcome had come in time, so release 0.5 reads the stored claims correctly.
+     */
+    FOURTH;
+
+    public static final int THIRD_VERSION = 3;
+
+    public static final int LATEST_VERSION = 4;
 
     /** The node applies no entry of a version above {@link #LATEST_VERSION}. */
     public static Rules of(int version) {
-        return version < 2 ? FIRST : version == 2 ? SECOND : THIRD;
+        return version < 2 ? FIRST : version == 2 ? SECOND : version == THIRD_VERSION ? THIRD : FOURTH;
+    }
+
+    /** Whether these rules are that version, or a later one. */
+    public boolean include(Rules version) {
+        return compareTo(version) >= 0;
     }
 }

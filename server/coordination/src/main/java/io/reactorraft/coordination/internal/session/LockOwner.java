@@ -172,6 +172,11 @@ public final class LockOwner implements SessionKeeper.Listener {
         return claim.state() == LockClaim.State.HELD && keeper.isTrusted(claim.session());
     }
 
+    /** Whether this process has lost a session, and has not had the next one for so long yet. On any thread. */
+    public boolean isBackForLessThan(Duration time) {
+        return keeper.isBackForLessThan(time);
+    }
+
     /** For a lost claim: how long its session may still last, if an operator has freed this very lock. Never fails. On any thread. */
     public Mono<Duration> graceIfFreed(LockClaim claim) {
         Grant grant = claim.grant();

@@ -54,6 +54,8 @@ final class SessionKeeper {
     private volatile long session;
     private volatile long trustedUntil;
     private volatile long takenAway;
+    private volatile long openedNanos;
+    private volatile boolean hasLostSession;
     private final Sinks.Empty<Void> left = Sinks.empty();
     private int unsettled; // sessions that are being opened or ended
     private int membership; // counts those that have ended
@@ -98,6 +100,11 @@ final class SessionKeeper {
     /** Whether the group has ended the session before it could expire, as it does for a lock that is freed. On any thread. */
     boolean wasTakenAway(long id) {
         return id != 0 && id == takenAway;
+    }
+
+    /** As {@link LockOwner#isBackForLessThan}. On any thread. */
+    boolean isBackForLessThan(Duration time) {
+        return hasLostSession && (session == 0 || workers.nanoTime().getAsLong() - openedNanos < time.toNanos());
     }
 
     /** From a heartbeat that is refused until the session expires. On any thread. */
@@ -168,6 +175,7 @@ final class SessionKeeper {
                     why.getMessage());
         }
         session = 0;
+        hasLostSession = true;
         nextBeat.update(null);
         nextCheck.update(null);
         listener.lost(id, why).subscribe(nothing -> {}, impossible -> {}, () -> endSession(id));
@@ -212,6 +220,7 @@ final class SessionKeeper {
             open();
             return;
         }
+        openedNanos = workers.nanoTime().getAsLong();
         session = next.id;
         trustUntil(next.sent + trustNanos());
         long firstBeat = next.sent + sessionNanos / BEATS; // opening may have taken most of the time that it is trusted

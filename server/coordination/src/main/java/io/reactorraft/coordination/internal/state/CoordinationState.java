@@ -198,6 +198,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         return Rules.LATEST_VERSION;
     }
 
+    /** Versions 3 and 4 are wanted only once a job needs them. */
     @Override
     public int wantedVersion() {
         return jobs.wantedVersion();

@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * thread.
  *
  * <p>A run is tied to a lock, so that the rules of sessions serve it: the run is broken off if the lock is released, or its session ends,
- * before the outcome has come.
+ * before the outcome has come. Since {@link Rules#FOURTH}, the outcome may still come afterwards.
  */
 public final class JobMemory {
     /** By how much clocks may differ. After a new beginning, the lost entries may have claimed firings so far ahead. */
@@ -43,13 +43,13 @@ public final class JobMemory {
 
     private final Host host;
     private final FreedLocks freed = new FreedLocks();
+    private final WantedRules wanted = new WantedRules();
     private final NavigableMap<String, StoredJob> jobs = new TreeMap<>();
     private final Map<Long, String> openRuns = new HashMap<>(); // by fence
     private long earliestSeen =
             Long.MAX_VALUE; // no job was seen earlier; only saves work, so replicas may differ in it
     private long since;
     private boolean beginsAnew;
-    private volatile int wantedVersion = 2; // no part of the state: a job asks again until the version is in force
 
     /** What the jobs need of the state that they are part of. */
     interface Host {
@@ -96,22 +96,24 @@ public final class JobMemory {
 
     /** As {@link io.reactorraft.StateMachine#wantedVersion}. On any thread. */
     int wantedVersion() {
-        return wantedVersion;
+        return wanted.version();
     }
 
     Result apply(JobCommand command, Rules rules) {
         String id = command.getId();
-        if (id.isEmpty() && command.getRevision() == Rules.LATEST_VERSION) {
-            wantedVersion = Rules.LATEST_VERSION;
+        if (id.isEmpty() && command.getRevision() == Rules.THIRD_VERSION) {
+            wanted.wantThird();
         }
         CoordinationState.requireLength("the id of a job, with its namespace,", lockOf(id));
         requireText("the id of an instance", command.getInstance(), Limits.MAX_NAME);
         requireText("the description of a schedule", command.getDefine().getSchedule(), Limits.MAX_JOB_TEXT);
         requireText("the error of a run", command.getFinish().getError(), Limits.MAX_JOB_TEXT);
         StoredJob before = jobs.get(id);
-        boolean isKnown = rules == Rules.THIRD || !JobRules.needsThirdRules(command);
-        boolean done = isKnown && (before == null ? command.hasDefine() && create(command) : change(before, command));
-        JobResult.Builder result = JobResult.newBuilder().setTime(host.millis()).setThirdRules(rules == Rules.THIRD);
+        boolean hasThirdRules = rules.include(Rules.THIRD);
+        boolean isKnown = hasThirdRules || !JobRules.needsThirdRules(command);
+        boolean done =
+                isKnown && (before == null ? command.hasDefine() && create(command) : change(before, command, rules));
+        JobResult.Builder result = JobResult.newBuilder().setTime(host.millis()).setThirdRules(hasThirdRules);
         StoredJob after = jobs.get(id);
         if (after != null) {
             result.setJob(after);
@@ -150,7 +152,7 @@ public final class JobMemory {
         return true;
     }
 
-    private boolean change(StoredJob before, JobCommand command) {
+    private boolean change(StoredJob before, JobCommand command, Rules rules) {
         if (command.hasLook()) {
             StoredJob.Builder seen = before.toBuilder().setSeen(host.millis());
             restore((command.getLook().getOwns() ? seen.setOwner(command.getInstance()) : seen).build());
@@ -163,6 +165,9 @@ public final class JobMemory {
             return true;
         }
         StoredJob.Builder job = before.toBuilder();
+        if (command.hasFinish() && JobRules.takesLateOutcome(before, command.getFinish())) {
+            return finishLate(job, command.getFinish(), rules);
+        }
         if (command.hasRunNow() || command.hasPause()) {
             steer(job, command);
             storeAndTell(job);
@@ -242,6 +247,17 @@ public final class JobMemory {
         return true;
     }
 
+    /** The sender tries again until the version is in force. It may no longer own the job, so the owner is told. */
+    private boolean finishLate(StoredJob.Builder job, JobFinish finish, Rules rules) {
+        if (!rules.include(Rules.FOURTH)) {
+            wanted.wantFourth(host.millis());
+            return false;
+        }
+        JobRules.closeLate(job, finish, host.millis());
+        storeAndTell(job);
+        return true;
+    }
+
     /** A grant of any name is over. */
     void lockReleased(long fence) {
         String id = openRuns.isEmpty() ? null : openRuns.get(fence);
@@ -276,6 +292,7 @@ public final class JobMemory {
 
     /** Comes before every command. */
     void beforeEntry() {
+        wanted.passTime(host.millis());
         if (beginsAnew) {
             beginsAnew = false;
             since = Math.max(since, host.millis() + CLOCK_ERROR_MILLIS);

@@ -4,6 +4,7 @@ import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.proto.JobBegin;
 import io.reactorraft.coordination.proto.JobCommandOrBuilder;
 import io.reactorraft.coordination.proto.JobCounts;
+import io.reactorraft.coordination.proto.JobFinish;
 import io.reactorraft.coordination.proto.JobPass;
 import io.reactorraft.coordination.proto.RunOutcome;
 import io.reactorraft.coordination.proto.StoredJob;
@@ -141,16 +142,61 @@ public final class JobRules {
             job.setEnded(now);
         }
         if (run.getDelayMillis() > 0) {
-            long from = Math.max(now, job.getSettled());
-            job.setNext(from + Math.min(run.getDelayMillis(), NEVER - from));
+            job.setNext(afterDelay(job, now));
         }
+        count(job, outcome, 1);
+    }
+
+    /** The next firing of a fixed delay, if the last run ended at this time. */
+    private static long afterDelay(StoredJob.Builder job, long ended) {
+        long from = Math.max(ended, job.getSettled());
+        return from + Math.min(job.getLast().getDelayMillis(), NEVER - from);
+    }
+
+    private static void count(StoredJob.Builder job, RunOutcome outcome, int runs) {
         JobCounts.Builder counts = job.getCountsBuilder();
         switch (outcome) {
-            case RUN_SUCCEEDED -> counts.setSucceeded(counts.getSucceeded() + 1);
-            case RUN_FAILED -> counts.setFailed(counts.getFailed() + 1);
-            case RUN_BROKEN_OFF -> counts.setBrokenOff(counts.getBrokenOff() + 1);
-            default -> counts.setUnknown(counts.getUnknown() + 1);
+            case RUN_SUCCEEDED -> counts.setSucceeded(counts.getSucceeded() + runs);
+            case RUN_FAILED -> counts.setFailed(counts.getFailed() + runs);
+            case RUN_BROKEN_OFF -> counts.setBrokenOff(counts.getBrokenOff() + runs);
+            default -> counts.setUnknown(counts.getUnknown() + runs);
         }
+    }
+
+    /** Whether the group has closed the run without this outcome, and no later run was claimed. */
+    public static boolean takesLateOutcome(StoredJob job, JobFinish finish) {
+        return job.hasLast()
+                && !job.hasOpen()
+                && job.getLast().getFence() == finish.getFence()
+                && !isOutcomeOfWork(job.getLast().getOutcome())
+                && isOutcomeOfWork(finish.getOutcome());
+    }
+
+    private static boolean isOutcomeOfWork(RunOutcome outcome) {
+        return outcome == RunOutcome.RUN_SUCCEEDED || outcome == RunOutcome.RUN_FAILED;
+    }
+
+    /**
+     * Gives the last run the outcome of its work. The run ends now, so a retry and a fixed delay count from now. But a run from before the
+     * memory began anew keeps its time, because its retries may have taken place.
+     */
+    static void closeLate(StoredJob.Builder job, JobFinish finish, long now) {
+        StoredRun closed = job.getLast();
+        boolean isRemembered = closed.getOutcome() == RunOutcome.RUN_BROKEN_OFF && closed.getEnded() >= job.getSince();
+        long ended = isRemembered ? now : closed.getEnded();
+        if (closed.getDelayMillis() > 0 && job.getNext() == afterDelay(job, closed.getEnded())) {
+            job.setNext(afterDelay(job, ended)); // otherwise the job has got another schedule meanwhile
+        }
+        if (!closed.getManual()) {
+            job.setEnded(ended);
+        }
+        job.setLast(closed.toBuilder()
+                .setEnded(ended)
+                .setOutcome(finish.getOutcome())
+                .setError(finish.getError())
+                .clearReported());
+        count(job, closed.getOutcome(), -1);
+        count(job, finish.getOutcome(), 1);
     }
 
     static void pause(StoredJob.Builder job, boolean paused, long now) {

@@ -147,6 +147,13 @@ final class JobLedger {
         }
         if (before.hasOpen() && !after.hasOpen()) {
             seeOutcome(after.getLast());
+        } else if (before.hasLast()
+                && after.getLast().getFence() == before.getLast().getFence()
+                && after.getLast().getOutcome() != before.getLast().getOutcome()) {
+            require(world.group().version() >= 4, "a late outcome counts under earlier rules", after);
+            require(!after.hasOpen(), "a late outcome counts though a later run was claimed", after);
+            brokenOff.removeIf(run -> run.getFence() == after.getLast().getFence());
+            seeOutcome(after.getLast());
         }
     }
 
@@ -195,7 +202,7 @@ final class JobLedger {
         endedAhead = world.group().isAhead();
         owesRetry = run.getOutcome() == RunOutcome.RUN_FAILED
                 && run.getRetries() < spec.maxRetries()
-                && world.group().version() == 3;
+                && world.group().version() >= 3;
     }
 
     private boolean isFiring(long time) {

@@ -12,6 +12,7 @@ import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.JobMemory;
+import io.reactorraft.coordination.internal.state.JobRules;
 import io.reactorraft.coordination.internal.state.Listings;
 import io.reactorraft.coordination.internal.state.RandomLog;
 import io.reactorraft.coordination.internal.state.Results;
@@ -248,6 +249,61 @@ class JobMemoryTest {
             assertThat(state.hash()).isNotEqualTo(before.hash());
             goThroughASnapshot();
         }
+    }
+
+    @Test
+    void aLateOutcomeChangesNothingBeforeVersionFourAndCountsOnceThen() {
+        long session = open();
+        long fence = beginRun(session);
+        apply(Commands.end(session));
+        long hash = state.hash();
+        version = 3;
+        JobCommand.Builder cancelled = finish(fence);
+        cancelled.getFinishBuilder().setOutcome(RunOutcome.RUN_BROKEN_OFF);
+        assertThat(isDone(cancelled)).isFalse();
+        assertThat(isDone(finish(fence + 1))).isFalse();
+        assertThat(state.wantedVersion()).isEqualTo(2);
+        assertThat(isDone(finish(fence))).isFalse();
+        assertThat(state.wantedVersion()).isEqualTo(4);
+        assertThat(state.hash()).isEqualTo(hash);
+
+        version = 4;
+        assertThat(isDone(finish(fence))).isTrue();
+        assertThat(isDone(finish(fence))).isFalse();
+        assertThat(job().getCounts().getSucceeded()).isEqualTo(1);
+        assertThat(job().getCounts().getBrokenOff()).isZero();
+        goThroughASnapshot();
+    }
+
+    /** Release 0.5 may be given the stored claims together with a saved state from before version 4. */
+    @Test
+    void aLateOutcomeLeavesTheJobAsAnOutcomeInTimeDoes() {
+        long session = open();
+        long fence = beginRun(session);
+        CoordinationState late = RandomLog.restored(state);
+        version = 3;
+        assertThat(isDone(finish(fence))).isTrue();
+        StoredJob inTime = job();
+
+        state = late;
+        version = 4;
+        apply(Commands.end(session));
+        assertThat(isDone(finish(fence))).isTrue();
+        assertThat(job().toBuilder().setRevision(inTime.getRevision()).build()).isEqualTo(inTime);
+    }
+
+    @Test
+    void aLateFailureFromBeforeANewBeginningIsNotRetried() {
+        version = 4;
+        JobCommand.Builder failure = finish(beginRun(open()));
+        failure.getFinishBuilder().setOutcome(RunOutcome.RUN_FAILED);
+        state.begunAnew(version);
+        open();
+        now += 60_000;
+
+        assertThat(isDone(failure)).isTrue();
+        assertThat(job().getCounts().getUnknown()).isZero();
+        assertThat(JobRules.isRetriable(job(), 1)).isFalse();
     }
 
     @Test

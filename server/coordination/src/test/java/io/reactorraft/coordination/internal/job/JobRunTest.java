@@ -50,6 +50,7 @@ class JobRunTest {
                 backend,
                 new JobCommands(backend, workers),
                 new JobChanges(backend, new JobThread(workers)),
+                new LateOutcomes(owner, workers, backend.ended(), LateOutcomes.MAX_KEPT),
                 workers);
         JobPlan plan =
                 new JobPlan(Wiring.specOf(Job.of("job", Schedule.fixedRate(Duration.ofHours(1), Duration.ZERO))));

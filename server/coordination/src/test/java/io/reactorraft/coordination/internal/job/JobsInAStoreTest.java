@@ -207,6 +207,39 @@ class JobsInAStoreTest {
         assertThat(events).containsExactly(JobEvent.Kind.BEGAN, JobEvent.Kind.SUCCEEDED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"12, SUCCEEDED", "20, BROKEN_OFF"})
+    void anOutageCancelsARunOnlyWithItsSession(int outageSeconds, JobEvent.Kind outcome) {
+        Replica replica = new Replica(Duration.ZERO);
+        replica.schedule(1, Mono.create(sink -> replica.process.after(TimeUnit.SECONDS.toNanos(30), sink::success)));
+        passUntil(() -> !events.isEmpty());
+        isAway = true;
+        world.after(TimeUnit.SECONDS.toNanos(outageSeconds), () -> isAway = false);
+        passUntil(() -> false);
+
+        assertThat(events).containsExactly(JobEvent.Kind.BEGAN, outcome);
+    }
+
+    @Test
+    void aRunThatFailsDuringALongOutageIsRetried() {
+        Replica replica = new Replica(Duration.ZERO);
+        replica.run(Job.of("nightly", DAILY).retries(1, Duration.ofSeconds(1)), Mono.defer(() -> {
+            if (count(JobEvent.Kind.FAILED) > 0) {
+                return Mono.empty();
+            }
+            isAway = true;
+            return Mono.create(sink -> replica.process.after(
+                    TimeUnit.SECONDS.toNanos(10), () -> sink.error(new IllegalStateException("no connection"))));
+        }));
+        passUntil(() -> false);
+        isAway = false;
+        passUntil(() -> false);
+
+        assertThat(events)
+                .containsExactly(
+                        JobEvent.Kind.BEGAN, JobEvent.Kind.FAILED, JobEvent.Kind.BEGAN, JobEvent.Kind.SUCCEEDED);
+    }
+
     @Test
     void aHolderIsToldThatTheStoreHasCostItsLock() {
         CompletableFuture<Object> held = new Replica(Duration.ZERO)

@@ -2,7 +2,9 @@ package io.reactorraft.coordination.internal.job;
 
 import io.reactorraft.coordination.JobTurn;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Scannable;
@@ -84,6 +86,7 @@ final class SchedulerThread {
         private @Nullable Mono<?> method;
         private @Nullable MonoSink<Void> caller;
         private Runnable blockedCancel = () -> {};
+        private Optional<Throwable> error = Optional.of(new CancellationException());
 
         @Override
         public Mono<Boolean> begin() {
@@ -101,6 +104,8 @@ final class SchedulerThread {
             ends = how;
             caller = sink;
             Disposable running = Mono.firstWithSignal(called.then(), interrupted.asMono())
+                    .doOnSuccess(done -> error = Optional.empty())
+                    .doOnError(thrown -> error = Optional.of(thrown))
                     .doOnTerminate(this::end)
                     .doOnCancel(this::end)
                     .subscribe(null, sink::error, sink::success);
@@ -119,6 +124,11 @@ final class SchedulerThread {
             if (ends == Ends.AT_AN_INTERRUPT) {
                 interrupted.tryEmitError(new InterruptedException());
             }
+        }
+
+        @Override
+        public Optional<Throwable> errorAfterCancel() {
+            return error;
         }
 
         /** If the method goes on, a stand-in serves the other turns. */
