@@ -19,7 +19,8 @@ import java.lang.annotation.Target;
  * while nobody led is made up. {@code CurrentFiring} tells the scheduled time and a fencing token. A group with fixed members remembers jobs
  * only with {@code reactor-raft.jobs.memory=true}. Without the memory, each instance has its own timer, and the leader's calls do the work.
  *
- * <p>A returned publisher is subscribed only while this instance leads, and is cancelled when it loses leadership. A method that
+ * <p>A returned publisher is subscribed only while this instance leads, and is cancelled when it loses leadership. The run of a remembered
+ * job outlasts a lapse of the group's lease in a database, for as long as the session of this instance does. A method that
  * returns no publisher runs to its end even if leadership is lost meanwhile. Two instances may therefore overlap: where that does
  * harm, ask for {@link RaftLeadership#current} once, at the beginning. Return unless it says {@link
  * io.reactorraft.Leadership#leading}, and hand its term to the other side, which then refuses an older one. With a name, ask for {@code

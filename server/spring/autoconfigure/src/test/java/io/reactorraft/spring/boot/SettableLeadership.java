@@ -29,6 +29,11 @@ public final class SettableLeadership implements RaftLeadership {
                 .orThrow();
     }
 
+    /** The group's lease has run out. */
+    void loseLease() {
+        show(new Leadership("default", current.term(), Role.CANDIDATE, null));
+    }
+
     /** The group's lease has run out, and {@link #changes} has yet to show it. */
     public void loseLeaseSilently() {
         current = new Leadership("default", current.term(), Role.CANDIDATE, null);

@@ -225,7 +225,10 @@ class RunOutcomesTest {
                 .containsExactly("night.export (run)");
         assertThat(calls).containsExactly("export 1");
         hang.release();
-        await("the repeat", () -> calls.contains("export 2"));
+        assertThat(pod.job("night.export", job -> job.counts().failed() == 1)
+                        .counts()
+                        .brokenOff())
+                .isZero();
         assertThat(pods.warnings()).noneMatch(each -> each.contains("was freed"));
     }
 

@@ -8,6 +8,7 @@ import io.reactorraft.spring.boot.internal.leader.JobOffer;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards.Guard;
 import io.reactorraft.spring.boot.internal.leader.NamedStanding;
+import io.reactorraft.spring.boot.internal.leader.RunLeadership;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import io.reactorraft.spring.boot.internal.runs.JobThreads;
 import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
@@ -127,9 +128,8 @@ public final class RememberedJobs {
         }
     }
 
-    /** The coordination cancels a run whose session is lost. A publisher that begins under the group's leadership also ends with that. */
-    private static JobWork work(
-            String id, ScheduledMethod method, Guard guard, @Nullable ObservationRegistry observations) {
+    /** The coordination cancels a run whose session is lost. A publisher that begins on the group's leader also ends if that steps down. */
+    private JobWork work(String id, ScheduledMethod method, Guard guard, @Nullable ObservationRegistry observations) {
         ReactiveMethod reactive = ReactiveMethod.of(method, observations);
         if (reactive == null) {
             return new JobWork.Blocking(method.task().getRunnable());
@@ -137,7 +137,7 @@ public final class RememberedJobs {
         Flux<?> call = JobWork.logged(id, reactive.call());
         return new JobWork.Reactive(Mono.defer(() -> {
             UnaryOperator<Flux<Object>> untilLoss =
-                    guard.standing() == null ? guard.leadership().untilLoss() : null;
+                    guard.standing() == null ? RunLeadership.ofNewRun(leadership) : null;
             return untilLoss == null ? call.then() : JobWork.within(untilLoss, call);
         }));
     }

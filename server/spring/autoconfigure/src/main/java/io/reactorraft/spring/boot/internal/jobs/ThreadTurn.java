@@ -51,6 +51,8 @@ final class ThreadTurn implements JobTurn {
     private boolean isCounted;
     private boolean isCancelled;
     private boolean hasTimedOut;
+    private volatile boolean isBlocking;
+    private volatile boolean isCutShort; // what a publisher signals after its cancel may be the effect of that cancel
 
     /**
      * Where the runs of one job take place.
@@ -109,6 +111,7 @@ final class ThreadTurn implements JobTurn {
 
     /** Throws what the work threw, for the error handler of the scheduler. */
     private void call(Firing firing, JobWork work, MonoSink<Void> sink) {
+        isBlocking = work instanceof JobWork.Blocking;
         if (!enterWork()) {
             return;
         }
@@ -198,12 +201,19 @@ final class ThreadTurn implements JobTurn {
     /** The run stays open until this returns. */
     private void cancel() {
         Thread inWork = forbid();
+        isCutShort = !isBlocking && !outcome.isDone();
         subscription.dispose();
         if (!Thread.currentThread().equals(inWork) && !Schedulers.isInNonBlockingThread()) {
             CompletableFuture<Void> others = tasks.othersEnded();
             CompletableFuture.anyOf(inWork == null ? others : CompletableFuture.allOf(others, threadIsBack), ended)
                     .join();
         }
+    }
+
+    @Override
+    public Optional<Throwable> errorAfterCancel() {
+        Optional<Throwable> brokenOff = Optional.of(new CancellationException());
+        return isCutShort ? brokenOff : outcome.getNow(brokenOff);
     }
 
     @Override

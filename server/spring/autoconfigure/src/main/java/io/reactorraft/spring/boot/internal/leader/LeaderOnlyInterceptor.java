@@ -116,7 +116,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                 return publisher(() -> run.call(work::call));
             }
             Guard guard = guards.of(name);
-            UnaryOperator<Flux<Object>> untilLoss = guard.leadership().untilLoss();
+            UnaryOperator<Flux<Object>> untilLoss =
+                    RunLeadership.orElse(context, guard.leadership()).untilLoss();
             boolean runs = untilLoss != null && guard.calls().begin(context);
             if (!wasCalled) {
                 guards.called(method, runs);
