@@ -8,11 +8,13 @@ import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobEvent;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.coordination.Schedule;
+import io.reactorraft.coordination.proto.RunOutcome;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -23,16 +25,16 @@ import reactor.core.publisher.Mono;
 
 /**
  * The scheduled jobs of all instances, and their checks. No firing begins twice, none is unknown, and the group's counts account for each.
- * A pause and a request to run are not forgotten.
+ * A pause and a request to run are not forgotten. {@link Runs} checks the claims and outcomes.
  */
 final class Firings {
     /** Runs on the group's leader. */
     static final String OFTEN = "often";
 
-    /** Runs on whoever has a leadership, and may take long. */
+    /** Runs on whoever has a leadership, and may take long. It fails and times out, and has retries and a repeat. */
     static final String SELDOM = "seldom";
 
-    /** Runs only on request. */
+    /** Runs only on request. It fails, and has a retry. */
     static final String MANUAL = "manual";
 
     static final long OFTEN_MILLIS = 5_000;
@@ -42,6 +44,7 @@ final class Firings {
     private final Stage stage;
     private final SimulatedWorld world;
     private final Holders holders;
+    private final Runs runs;
     private final int idleJobs;
     private final Map<String, Account> accounts = new HashMap<>();
     private long requestsSent;
@@ -51,7 +54,10 @@ final class Firings {
     private static final class Account {
         private final Set<Instant> begun = new HashSet<>();
         private final Set<Instant> covered = new HashSet<>();
+        private final Set<List<Instant>> told = new HashSet<>(); // the first and last firing of each run
+        private final Set<List<?>> attempts = new HashSet<>();
         private long runs;
+        private long firstAttempts;
         private long completed;
         private long brokenOff;
         private @Nullable Long firstFiring;
@@ -59,11 +65,16 @@ final class Firings {
     }
 
     /** {@code idleJobs} never fire, and have long names. They fill the record. */
-    Firings(Stage stage, Holders holders, int idleJobs) {
+    Firings(Stage stage, Holders holders, SimulatedStore store, StoredRecords records, int idleJobs) {
+        this.runs = new Runs(stage, store, records, List.of(OFTEN, SELDOM, MANUAL));
         this.stage = stage;
         this.world = stage.world();
         this.holders = holders;
         this.idleJobs = idleJobs;
+    }
+
+    Runs runs() {
+        return runs;
     }
 
     private Account of(String job) {
@@ -89,8 +100,15 @@ final class Firings {
                 instance,
                 calendar(OFTEN).ownedWhile(instance.node().leadership().map(Leadership::leading)),
                 500);
-        schedule(instance, calendar(SELDOM).maxLateness(Duration.ofSeconds(25)), 15_000);
-        schedule(instance, Job.of(MANUAL, never).ownedBy(SELDOM), 2_000);
+        schedule(
+                instance,
+                calendar(SELDOM)
+                        .maxLateness(Duration.ofSeconds(25))
+                        .timeout(Duration.ofSeconds(12))
+                        .retries(2, Duration.ofSeconds(1))
+                        .repeats(1),
+                15_000);
+        schedule(instance, Job.of(MANUAL, never).ownedBy(SELDOM).retries(1, Duration.ofSeconds(2)), 2_000);
         for (int job = 0; job < idleJobs; job++) {
             schedule(instance, Job.of("idle ".repeat(79) + job, never).ownedWhile(Flux.never()), 0);
         }
@@ -98,7 +116,7 @@ final class Firings {
 
     private void schedule(Instance instance, Job job, long longestMillis) {
         instance.coordination()
-                .schedule(job, firing -> run(instance, firing, longestMillis))
+                .schedule(job.inTurns(Runs::newTurn), firing -> run(instance, firing, longestMillis))
                 .subscribe(
                         event -> told(instance, event),
                         error -> world.violation("a job of " + instance.name() + " ends with " + error));
@@ -108,13 +126,21 @@ final class Firings {
         Account account = of(firing.job());
         stage.count(firing.manual() ? Reached.RUN_ON_REQUEST : Reached.FIRING);
         account.runs++;
+        account.firstAttempts += firing.attempt() == 1 ? 1 : 0;
+        account.begun.add(firing.scheduledTime());
         // Two requests have the same time while the log's time stands still.
         require(
-                firing.manual() ? account.runs <= requestsSent : account.begun.add(firing.scheduledTime()),
+                firing.manual()
+                        ? account.firstAttempts <= requestsSent
+                        : account.attempts.add(List.of(firing.scheduledTime(), firing.attempt())),
                 "a firing begins twice",
                 firing);
         Runnable ends = holders.begins(instance, new Grant(firing.job(), firing.fencingToken()));
-        return Mono.<Void>create(sink -> instance.process().after(stage.nanosUpTo(longestMillis), sink::success))
+        boolean fails = !firing.job().equals(OFTEN) && world.percent(25);
+        boolean timesOut = firing.job().equals(SELDOM) && world.percent(5);
+        long nanos = timesOut ? Stage.nanos(longestMillis) : stage.nanosUpTo(longestMillis);
+        Runs.Run byChance = new Runs.Run(nanos, fails ? RunOutcome.RUN_FAILED : RunOutcome.RUN_SUCCEEDED);
+        return runs.work(instance, firing, byChance)
                 .doOnSuccess(done -> account.completed++)
                 .doOnTerminate(ends)
                 .doOnCancel(ends);
@@ -126,7 +152,9 @@ final class Firings {
         if (event.kind() == JobEvent.Kind.BROKEN_OFF) {
             stage.count(Reached.RUN_BROKEN_OFF);
             of(event.job()).brokenOff++;
-        } else if (event.kind() == JobEvent.Kind.BEGAN && !event.job().equals(MANUAL)) {
+        } else if (event.kind() == JobEvent.Kind.BEGAN
+                && !event.job().equals(MANUAL)
+                && of(event.job()).told.add(List.of(event.firstTime(), event.scheduledTime()))) {
             for (Instant time = event.firstTime();
                     !time.isAfter(event.scheduledTime());
                     time = time.plusMillis(periodOf(event.job()))) {
@@ -158,7 +186,7 @@ final class Firings {
     }
 
     Mono<Boolean> runNow(Instance instance) {
-        long before = runsOf(MANUAL);
+        long before = of(MANUAL).firstAttempts;
         requestsSent++;
         return instance.coordination()
                 .admin()
@@ -182,15 +210,16 @@ final class Firings {
     private void audit(JobStatus job, long runsBefore, long owed) {
         Account account = of(job.id());
         JobStatus.Counts counts = job.counts();
-        long claimed = counts.succeeded() + counts.brokenOff() + (job.openRun() == null ? 0 : 1);
+        long claimed = counts.succeeded() + counts.failed() + counts.brokenOff() + (job.openRun() == null ? 0 : 1);
         require(counts.unknown() == 0, "a firing is unknown", job);
         require(claimed >= runsBefore, "a run is forgotten", job);
-        require(counts.succeeded() <= account.completed && counts.failed() == 0, "an outcome is made up", job);
+        require(counts.succeeded() <= account.completed, "an outcome is made up", job);
         require(account.isPaused == null || account.isPaused == job.paused(), "a pause or its end is forgotten", job);
-        long settled = claimed + counts.merged() + counts.missed() + counts.skipped();
+        long firstAttempts = claimed - followUpsOf(job);
+        long settled = firstAttempts + counts.merged() + counts.missed() + counts.skipped();
         Instant next = job.nextFiring();
         if (job.id().equals(MANUAL)) {
-            require(claimed + (job.runRequested() ? 1 : 0) >= owed, "a request to run is forgotten", job);
+            require(firstAttempts + (job.runRequested() ? 1 : 0) >= owed, "a request to run is forgotten", job);
         } else if (next != null && account.runs > 0 && next.toEpochMilli() % periodOf(job.id()) == 0) {
             long first = next.toEpochMilli() - settled * periodOf(job.id());
             boolean fits = account.firstFiring == null
@@ -200,6 +229,18 @@ final class Firings {
             account.firstFiring = first;
             stage.count(Reached.FIRINGS_ACCOUNTED_FOR);
         }
+    }
+
+    /** The retries and repeats among the job's claims. The store may be ahead of the group's answer, or lack its latest claim. */
+    private long followUpsOf(JobStatus job) {
+        JobStatus.Run latest = job.openRun() == null ? job.lastRun() : job.openRun();
+        if (latest == null) {
+            return 0;
+        }
+        long earlier = runs.followUpsOf(job.id()).stream()
+                .filter(token -> token < latest.fencingToken())
+                .count();
+        return earlier + (latest.attempt() > 1 ? 1 : 0);
     }
 
     private void require(boolean holds, String otherwise, Object subject) {

@@ -13,6 +13,10 @@ public final class StoreRun {
     private static final int ANY_SIZE = 0;
 
     private static final List<Scenario> SCENARIOS = List.of(
+            new Scenario(Reached.OUTCOME_MEETS_ANOTHER_OWNER, 3, false, JobRaces::outcomeMeetsAnotherOwner),
+            new Scenario(Reached.OUTCOME_OUTLASTS_AN_OUTAGE, ANY_SIZE, false, JobRaces::outcomeOutlastsAnOutage),
+            new Scenario(Reached.CLAIMS_RACE_THE_LOG, 3, false, JobRaces::claimsRaceTheLog),
+            new Scenario(Reached.OUTCOME_OUTLASTS_ITS_GROUP, ANY_SIZE, false, JobRaces::outcomeOutlastsItsGroup),
             new Scenario(Reached.ORDERLY_RESTART, ANY_SIZE, true, StoreTimes::orderlyRestart),
             new Scenario(Reached.LEADER_STOPS_FIRST, 2, true, StoreTimes::leaderStopsFirst),
             new Scenario(Reached.LEADER_OF_THREE_KILLED, 3, true, StoreTimes::leaderIsKilled),

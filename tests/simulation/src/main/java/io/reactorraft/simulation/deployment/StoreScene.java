@@ -40,7 +40,7 @@ final class StoreScene {
         this.store = new SimulatedStore(stage);
         this.records = new StoredRecords(stage, store);
         this.succession = new Succession(stage, checks, store, records);
-        this.firings = new Firings(stage, checks.holders(), world.percent(15) ? MANY_JOBS : 0);
+        this.firings = new Firings(stage, checks.holders(), store, records, world.percent(15) ? MANY_JOBS : 0);
         this.platform = new StorePlatform(world, store, instance -> {
             succession.watch(instance);
             firings.schedule(instance);
@@ -78,6 +78,7 @@ final class StoreScene {
         store.heal();
         faults.end();
         recovery.within(recoveryMillis());
+        firings.runs().expectOutcomes();
         succeed("the list of jobs", firings::audit);
     }
 
