@@ -403,6 +403,11 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     }
 
     @Override
+    public void checkClaims(Map<String, byte[]> stored) {
+        stored.forEach(JobClaims::parse);
+    }
+
+    @Override
     public void resume(@Nullable Map<String, byte[]> stored, long tokenFloor, Instant now) {
         fences.continueAbove(tokenFloor);
         if (stored != null) {
