@@ -163,7 +163,8 @@ final class Runs {
         require(counted + (job.hasOpen() ? 1 : 0) == known.tokens.size(), "a claim is not counted once", job);
         StoredRun last = job.getLast();
         boolean isSameRun = last.getFence() == before.getLast().getFence();
-        if (job.hasLast() && !(isSameRun && last.getOutcome() == before.getLast().getOutcome())) {
+        if (job.hasLast()
+                && !(isSameRun && last.getOutcome() == before.getLast().getOutcome())) {
             seeOutcome(last);
             if (isSameRun) {
                 stage.count(Reached.LATE_OUTCOME);

@@ -233,7 +233,8 @@ final class JobRun {
             outcome.compareAndSet(
                     null, finish.setOutcome(RunOutcome.RUN_BROKEN_OFF).build());
         } else if (outcome.compareAndSet(
-                null, error == null ? finish.setOutcome(RunOutcome.RUN_SUCCEEDED).build() : failed(work.run, error))) {
+                null,
+                error == null ? finish.setOutcome(RunOutcome.RUN_SUCCEEDED).build() : failed(work.run, error))) {
             Duration took = Duration.ofNanos(workers.nanoTime().getAsLong() - work.nanos);
             events.tell(error == null ? JobEvent.Kind.SUCCEEDED : JobEvent.Kind.FAILED, work.run, took, error);
         }

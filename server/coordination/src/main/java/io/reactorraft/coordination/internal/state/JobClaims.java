@@ -45,7 +45,8 @@ final class JobClaims {
             return job.toByteArray();
         }
         StoredJob then = parse(job.getId(), earlier);
-        boolean isOnlySeenAgain = job.equals(then.toBuilder().setSeen(job.getSeen()).build());
+        boolean isOnlySeenAgain =
+                job.equals(then.toBuilder().setSeen(job.getSeen()).build());
         return isOnlySeenAgain && dayOf(job) == dayOf(then) ? earlier : job.toByteArray();
     }
 

@@ -26,7 +26,11 @@ import reactor.core.publisher.Mono;
 /** Instances with jobs on a {@link ModelGroup}, in virtual time. On one thread. */
 final class JobWorld {
     static {
-        Stream.of(JobEvents.class, JobRunner.class, RunLock.class, LateOutcomes.class) // thousands of runs are broken off
+        Stream.of(
+                        JobEvents.class,
+                        JobRunner.class,
+                        RunLock.class,
+                        LateOutcomes.class) // thousands of runs are broken off
                 .forEach(each -> ((Logger) LoggerFactory.getLogger(each)).setLevel(Level.ERROR));
     }
 

@@ -105,13 +105,15 @@ class RunsInAnOutageTest {
                     assertThat(outcomeOf(context, "invoices.run")).isEqualTo(JobStatus.Outcome.BROKEN_OFF);
 
                     mayEnd.tryEmitEmpty();
-                    JobStatus job = await(context, "invoices.run", now -> now.counts().brokenOff() == 0);
-                    assertThat(job.counts())
-                            .isEqualTo(new JobStatus.Counts(1, 0, 0, 0, 0, 0, 0));
+                    JobStatus job =
+                            await(context, "invoices.run", now -> now.counts().brokenOff() == 0);
+                    assertThat(job.counts()).isEqualTo(new JobStatus.Counts(1, 0, 0, 0, 0, 0, 0));
                 });
     }
 
     private static JobStatus.Outcome outcomeOf(ApplicationContext context, String job) {
-        return Objects.requireNonNull(await(context, job, now -> now.lastRun() != null).lastRun()).outcome();
+        return Objects.requireNonNull(
+                        await(context, job, now -> now.lastRun() != null).lastRun())
+                .outcome();
     }
 }
