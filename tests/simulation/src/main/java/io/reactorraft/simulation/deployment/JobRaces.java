@@ -1,10 +1,12 @@
 package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.RaftStatus;
+import io.reactorraft.coordination.CoordinationAdmin;
 import io.reactorraft.coordination.proto.RunOutcome;
 import io.reactorraft.coordination.proto.StoredJob;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /** Races around the claims and outcomes of runs. Each begins with a whole group, and answers whether the race came about. */
 final class JobRaces {
@@ -78,20 +80,29 @@ final class JobRaces {
     }
 
     /**
-     * The network is slow, and the store is busy at first, so claims are applied while a write is under way. Then the leader is cut off
-     * when it has stored an entry whose commit no follower has heard of.
+     * The network is slow. At first each write stays on its way for a while, so a follower's claims are applied while a write is under
+     * way. Then the leader is cut off when it has stored an entry whose commit no follower has heard of.
      */
     static boolean claimsRaceTheLog(StoreScene scene) {
-        scene.world.longestTravel(Stage.nanos(100));
-        scene.store.fail(SimulatedStore.Fault.BUSY);
-        for (int left = 30; left > 0; left--) {
-            scene.firings
-                    .runNow(scene.world.oneOf(scene.stage.running()))
-                    .onErrorComplete()
-                    .subscribe();
-            scene.stage.pass(700);
+        Instance first = scene.leader();
+        if (scene.firings
+                .runs()
+                .claimOf(Firings.MANUAL)
+                .getOwner()
+                .equals(first.node().id())) {
+            String heir = scene.allBut(first).get(0).node().id();
+            scene.recovery.succeed("a handover", () -> first.node().transferLeadership(heir));
         }
-        scene.store.heal();
+        scene.world.longestTravel(Stage.nanos(100));
+        for (int left = 100; left > 0; left--) {
+            scene.store.hold(SimulatedStore.Write::isOfRecord);
+            // Each of these commands starts a write. A request to run would also refuse the claim that is on its way.
+            CoordinationAdmin admin = scene.leader().coordination().admin();
+            Mono<Boolean> command = left % 10 == 0 ? scene.firings.runNow(scene.leader()) : admin.resume("no job");
+            command.onErrorComplete().subscribe();
+            scene.stage.pass(scene.world.between(50, 400));
+            scene.store.release();
+        }
         Instance leader = scene.leader();
         List<Instance> followers = scene.allBut(leader);
         boolean lags = scene.stage.awaitMoment(TAKEOVER_MILLIS, () -> {

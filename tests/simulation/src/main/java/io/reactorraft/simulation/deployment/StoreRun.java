@@ -17,6 +17,7 @@ public final class StoreRun {
             new Scenario(Reached.OUTCOME_OUTLASTS_AN_OUTAGE, ANY_SIZE, false, JobRaces::outcomeOutlastsAnOutage),
             new Scenario(Reached.CLAIMS_RACE_THE_LOG, 3, false, JobRaces::claimsRaceTheLog),
             new Scenario(Reached.OUTCOME_OUTLASTS_ITS_GROUP, ANY_SIZE, false, JobRaces::outcomeOutlastsItsGroup),
+            new Scenario(Reached.OUTCOME_MEETS_ITS_OWN_JOB, 1, false, JobRaces::outcomeOutlastsAnOutage),
             new Scenario(Reached.ORDERLY_RESTART, ANY_SIZE, true, StoreTimes::orderlyRestart),
             new Scenario(Reached.LEADER_STOPS_FIRST, 2, true, StoreTimes::leaderStopsFirst),
             new Scenario(Reached.LEADER_OF_THREE_KILLED, 3, true, StoreTimes::leaderIsKilled),
