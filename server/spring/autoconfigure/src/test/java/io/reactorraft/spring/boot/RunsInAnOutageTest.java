@@ -91,7 +91,7 @@ class RunsInAnOutageTest {
     }
 
     @Test
-    void aMethodThatOutlastsItsSessionAndSucceedsIsNotRepeated() {
+    void aMethodThatOutlastsItsSessionAndThrowsHasFailed() {
         JobApplication.withMemory()
                 .withPropertyValues("reactor-raft.coordination.session-time=2s")
                 .withBean("invoices", Invoices.class, Invoices::new)
@@ -104,10 +104,10 @@ class RunsInAnOutageTest {
                             .block(Soon.LIMIT);
                     assertThat(outcomeOf(context, "invoices.run")).isEqualTo(JobStatus.Outcome.BROKEN_OFF);
 
-                    mayEnd.tryEmitEmpty();
+                    mayEnd.tryEmitError(new IllegalStateException("planned"));
                     JobStatus job =
                             await(context, "invoices.run", now -> now.counts().brokenOff() == 0);
-                    assertThat(job.counts()).isEqualTo(new JobStatus.Counts(1, 0, 0, 0, 0, 0, 0));
+                    assertThat(job.counts()).isEqualTo(new JobStatus.Counts(0, 1, 0, 0, 0, 0, 0));
                 });
     }
 

@@ -219,16 +219,15 @@ class RunOutcomesTest {
                 .onErrorComplete()
                 .block();
 
-        pod.job("night.export", job -> job.lastRun() != null);
+        pod.job("night.export", now -> now.lastRun() != null);
         assertThat(pod.admin().locks().blockOptional().orElseThrow().items())
                 .extracting("name")
                 .containsExactly("night.export (run)");
         assertThat(calls).containsExactly("export 1");
         hang.release();
-        assertThat(pod.job("night.export", job -> job.counts().failed() == 1)
-                        .counts()
-                        .brokenOff())
-                .isZero();
+        JobStatus job = pod.job("night.export", now -> now.counts().succeeded() == 1);
+        assertThat(job.counts().brokenOff()).isZero();
+        assertThat(calls).containsExactly("export 1");
         assertThat(pods.warnings()).noneMatch(each -> each.contains("was freed"));
     }
 
