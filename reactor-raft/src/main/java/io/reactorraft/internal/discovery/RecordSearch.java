@@ -161,6 +161,11 @@ final class RecordSearch {
             return takeover.attempt(seen, answers)
                     .onErrorResume(UnreadableException.class, error -> refuse(seen, error));
         }
+        Duration watchLeft = LeaseTimes.OVERDUE.minus(seen.undisturbedFor());
+        if (seen.isOverFor(Duration.ZERO) && !yields && watchLeft.compareTo(PAUSE) <= 0) {
+            // Another round would wait for the silent addresses again. The replace shows whether anybody has renewed.
+            return instance.pause(watchLeft).then(Mono.defer(() -> decide(seen.after(watchLeft), answers)));
+        }
         report(seen, answers, better);
         if (isFresh(seen) || better != null || preparedVersion == seen.version()) {
             return Mono.empty();

@@ -69,6 +69,7 @@ final class StoreRaces {
             scene.stage.running().forEach(each -> scene.store.fail(each, SimulatedStore.Fault.REFUSES));
             scene.stage.pass(10_000);
             startAroundAnOutage(scene);
+            scene.controller.scaleTo(scene.stage.staying().size()); // or the recovery may stop the only member
             scene.stage.pass(15_000);
         });
         return true;
