@@ -45,7 +45,7 @@ final class SimulatedStore {
         NONE,
         /** A call takes up to 200 ms each way. */
         BUSY,
-        /** One call in twenty fails. */
+        /** One call in ten fails. */
         RARE_ERRORS,
         /** Every change fails, as after a failover to a replica. */
         READ_ONLY,
@@ -93,6 +93,10 @@ final class SimulatedStore {
         hasClock = true;
         mixesReleases = false;
         ofOldRelease.clear();
+    }
+
+    Instant now() {
+        return clockAtStart.plusNanos(world.now());
     }
 
     /** Another server takes over, whose clock is so far ahead. */
@@ -207,7 +211,7 @@ final class SimulatedStore {
         @Override
         public Mono<Instant> time() {
             return Mono.defer(() -> hasClock && !ofOldRelease.contains(process)
-                    ? call(false, null, () -> clockAtStart.plusNanos(world.now()))
+                    ? call(false, null, SimulatedStore.this::now)
                     : Mono.empty());
         }
 
@@ -221,7 +225,7 @@ final class SimulatedStore {
                     held.add(() -> answer.after(travel(now), effect.get()));
                 } else if (now == Fault.REFUSES
                         || (now == Fault.READ_ONLY && changes)
-                        || (now == Fault.RARE_ERRORS && world.percent(5))) {
+                        || (now == Fault.RARE_ERRORS && world.percent(10))) {
                     answer.after(travel(now), null);
                 } else if (now == Fault.WRITES_LATE && changes && world.percent(50)) {
                     stage.count(Reached.LATE_WRITE);

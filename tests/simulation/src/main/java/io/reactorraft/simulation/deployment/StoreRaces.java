@@ -2,8 +2,10 @@ package io.reactorraft.simulation.deployment;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.proto.WriteTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
@@ -48,6 +50,7 @@ final class StoreRaces {
             List<Instance> followers = scene.allBut(scene.leader());
             scene.stage.running().forEach(each -> scene.store.fail(each, SimulatedStore.Fault.REFUSES));
             if (followers.size() > 1) {
+                scene.faults.moveTo(followers.get(0), 1, false); // so that the newcomer hears the refusal
                 scene.controller.kill(followers.get(0));
             }
             scene.stage.pass(100);
@@ -91,19 +94,20 @@ final class StoreRaces {
         scene.stage.pass(12_000);
         List<Instance> members = scene.stage.running();
         scene.holdLock(scene.world.oneOf(members));
+        scene.stage.pass(scene.world.between(1_000, 5_000));
         if (scene.world.percent(33)) {
             members.forEach(each -> scene.store.runOldRelease(each.process()));
             scene.stage.pass(30_000);
-        } else if (scene.world.percent(50)) {
+        } else if (scene.world.percent(60)) {
             scene.store.fail(SimulatedStore.Fault.REFUSES);
             scene.stage.pass(1_500);
-            scene.store.shiftClock(Duration.ofMinutes(scene.world.percent(75) ? 10 : -10));
+            scene.store.shiftClock(Duration.ofMinutes(scene.world.percent(90) ? 10 : -10));
             scene.store.fail(SimulatedStore.Fault.NONE);
         }
-        scene.stage.pass(scene.world.between(1_000, 5_000));
         long renewals = scene.records.latest().getRenewals();
         scene.stage.awaitMoment(2_000, () -> scene.records.latest().getRenewals() > renewals);
         long renewed = scene.world.now();
+        requireYoung(scene);
         long lasts = (long) scene.records.latest().getLeaseMillis()
                 + scene.records.latest().getHoldMillis();
         members.forEach(scene::isolate);
@@ -117,6 +121,16 @@ final class StoreRaces {
         scene.stage.pass(3_000);
         scene.recover();
         return true;
+    }
+
+    /** The record was written at this moment, and a call takes milliseconds. */
+    private static void requireYoung(StoreScene scene) {
+        WriteTime written = scene.records.latest().getWritten();
+        long version = Objects.requireNonNull(scene.store.records().get(SimulatedStore.RECORD))
+                .version();
+        if (written.getVersion() == version && scene.store.now().toEpochMilli() - written.getStoreMillis() > 500) {
+            scene.world.violation("a renewal looks older than it is");
+        }
     }
 
     /** The members reach each other, and neither the store nor the newcomer. */
