@@ -7,6 +7,7 @@ import io.reactorraft.proto.SnapshotMetadata;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
@@ -76,6 +77,14 @@ public interface LogStore {
      * @return who this directory belongs to, with the data id it was given when it was made
      */
     Mono<Owner> open(Path directory, String clusterId, String nodeId);
+
+    /**
+     * As {@link #open(Path, String, String)}, but the check can refuse the start by its error. The check may ask for {@link #snapshotMark}
+     * and {@link #view}. A store that writes while it opens runs the check first, so that a refusal changes no file.
+     */
+    default Mono<Owner> open(Path directory, String clusterId, String nodeId, Function<Owner, Mono<Void>> check) {
+        return open(directory, clusterId, nodeId).delayUntil(check);
+    }
 
     /** The groups that have data in the open log. Memory only, from any thread. A store that cannot list its groups names none. */
     default Set<String> groups() {

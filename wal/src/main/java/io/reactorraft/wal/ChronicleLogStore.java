@@ -106,20 +106,28 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public Mono<Owner> open(Path directory, String clusterId, String nodeId) {
-        return Mono.defer(() -> begin(directory, clusterId, nodeId));
+        return open(directory, clusterId, nodeId, owner -> Mono.empty());
     }
 
-    private synchronized Mono<Owner> begin(Path directory, String clusterId, String nodeId) {
+    @Override
+    public Mono<Owner> open(Path directory, String clusterId, String nodeId, Function<Owner, Mono<Void>> check) {
+        return Mono.defer(() -> begin(directory, clusterId, nodeId, check));
+    }
+
+    private synchronized Mono<Owner> begin(
+            Path directory, String clusterId, String nodeId, Function<Owner, Mono<Void>> check) {
         OpenLog current = log;
         Owner owner = new Owner(clusterId, nodeId, ByteString.EMPTY);
         if (closed) {
             return Mono.error(new IllegalStateException("this store is closed; make another for " + directory));
         }
-        if (current == null) {
-            SegmentRoom room = isTemporary ? SegmentRoom.temporary(config) : SegmentRoom.durable(config);
-            current = new OpenLog(owner, directory, new LogOpening.Sizes(config, budget, room), disk, metrics);
-            log = current;
+        if (current != null) {
+            return current.opened(owner, directory).delayUntil(check);
         }
+        SegmentRoom room = isTemporary ? SegmentRoom.temporary(config) : SegmentRoom.durable(config);
+        current = new OpenLog(owner, directory, new LogOpening.Sizes(config, budget, room), disk, metrics);
+        log = current; // first, since the check reads this store
+        current.begin(check);
         return current.opened(owner, directory);
     }
 

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,14 +73,16 @@ final class LogOpening {
         }
     }
 
-    /** Reads the log back into the groups and begins a segment after it. */
-    WalWriter open(Wiring wiring, DirectoryLock held) {
+    /** Reads the log back into the groups and begins a segment after it. {@code check} gets the data id first, and may throw. */
+    WalWriter open(Wiring wiring, DirectoryLock held, Consumer<ByteString> check) {
         try {
             LogDirectory directory = new LogDirectory(root);
             long began = System.nanoTime();
             Recovery.Result found = new Recovery(directory, owner, wiring.groups()).run();
             wiring.timer().readBack(System.nanoTime() - began);
-            return begin(directory, found, wiring, held);
+            SegmentStart start = start(found.owner());
+            check.accept(start.getDataId());
+            return begin(directory, found, start, wiring, held);
         } catch (IOException e) {
             throw unwritable(e);
         }
@@ -100,7 +103,7 @@ final class LogOpening {
     /** What a log may take of disk and memory. */
     record Sizes(WalConfig config, LogBudget budget, SegmentRoom room) {}
 
-    private WalWriter begin(LogDirectory directory, Recovery.Result found, Wiring wiring, DirectoryLock held)
+    private WalWriter begin(LogDirectory directory, Recovery.Result found, SegmentStart start, Wiring wiring, DirectoryLock held)
             throws IOException {
         if (found.tear() != null) {
             log.warn(
@@ -119,7 +122,6 @@ final class LogOpening {
         int cycle = 1 + found.segments().stream().mapToInt(Segment::cycle).max().orElse(0);
         directory.tidy(cycle + 1); // also what a failed opening left in the place of this one
         Path queue = directory.queue(cycle);
-        SegmentStart start = start(found.owner());
         WalMark mark = WalMark.open(root, start.getDataId());
         RepairNote note = new RepairNote(start.getChecksumSeed());
         SegmentWriter segments = new SegmentWriter(queue, cycle, note, wiring);

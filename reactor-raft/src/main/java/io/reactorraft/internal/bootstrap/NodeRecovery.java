@@ -76,9 +76,7 @@ public final class NodeRecovery {
         services.transport().measure(services.metrics());
         return services.transport()
                 .probe(settings.listen())
-                .then(Mono.defer(() -> services.log().open(settings.dataDir(), settings.clusterId(), settings.id())))
-                .delayUntil(owner -> awaitEarlierWrites())
-                .delayUntil(store::open)
+                .then(Mono.defer(() -> openLog(store)))
                 .flatMap(owner -> services.snapshots()
                         .open(settings.dataDir(), owner, services.log())
                         .then(Mono.defer(() -> generation(owner)))
@@ -94,12 +92,22 @@ public final class NodeRecovery {
                 .then();
     }
 
+    /** A store that is refused leaves the node's own log as it was. A shared log opens for the other groups in any case. */
+    private Mono<LogStore.Owner> openLog(StoreLoading store) {
+        LogStore log = services.log();
+        return services.ownsLog()
+                ? log.open(settings.dataDir(), settings.clusterId(), settings.id(), store::open)
+                : log.open(settings.dataDir(), settings.clusterId(), settings.id())
+                        .delayUntil(owner -> awaitEarlierWrites())
+                        .delayUntil(store::open);
+    }
+
     /**
      * A shared log may still hold writes of this group's last node, if the disk stalled during its stop. Appends complete in order, so an
      * empty one waits for them. If the log refuses it, the first real write says why.
      */
     private Mono<Void> awaitEarlierWrites() {
-        return services.ownsLog() || settings.isSelfManaged()
+        return settings.isSelfManaged()
                 ? Mono.empty()
                 : services.log()
                         .append(settings.groupId(), HardState.getDefaultInstance(), List.of())

@@ -85,7 +85,8 @@ class SqliteStoreTest {
     private void assertRefused(Path data, Kind kind, String cause) throws IOException {
         Map<Path, Integer> before = checksums(data);
 
-        assertThatThrownBy(() -> run(data, (node, log) -> Mono.empty()))
+        RaftNode<Transfer, Long> node = builder(data, new Accounts()).build();
+        assertThatThrownBy(() -> node.start().block(SOON))
                 .hasMessageContaining(data.resolve("stores/default").toString())
                 .hasMessageContaining(cause)
                 .cause()
@@ -93,10 +94,10 @@ class SqliteStoreTest {
                         StartRefusedException.class,
                         refused -> assertThat(refused.kind()).isEqualTo(kind));
 
+        node.stop().onErrorComplete().block(SOON);
         assertThat(checksums(data)).as("the files after: %s", cause).isEqualTo(before);
     }
 
-    /** Of all files but the log's, which begins a new segment whenever it is opened. */
     private static Map<Path, Integer> checksums(Path data) throws IOException {
         Map<Path, Integer> sums = new TreeMap<>();
         try (Stream<Path> all = Files.walk(data)) {
@@ -107,7 +108,6 @@ class SqliteStoreTest {
                 sums.put(data.relativize(path), sum);
             }
         }
-        sums.keySet().removeIf(path -> path.toString().startsWith("wal"));
         return sums;
     }
 
