@@ -297,8 +297,8 @@ public interface RaftNode<C, R> {
      * every write that was acknowledged before the subscription. Proposals and reads go on meanwhile. An existing file is replaced only by
      * a whole one. Completes once the file is durable. Cancelling stops the backup.
      *
-     * <p>Errors: those of {@link #read}; {@link RaftException.Overloaded} while this node writes another backup; an {@link
-     * java.io.IOException} of the file; that of {@link StateMachine#snapshot}.
+     * <p>Errors: those of {@link #read}; {@link RaftException.Overloaded} while this node writes another backup, or if this one
+     * stands still for ten minutes; an {@link java.io.IOException} of the file; that of {@link StateMachine#snapshot}.
      */
     default Mono<Void> backup(Path file) {
         return Mono.error(new UnsupportedOperationException("this implementation of RaftNode writes no backups"));

@@ -6,9 +6,15 @@ import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.read.Reader;
 import io.reactorraft.internal.state.StateArchive;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Writes the state of all state machines to a file ({@code RaftNode.backup}), one backup at a time.
@@ -16,6 +22,9 @@ import reactor.core.publisher.Mono;
  * <p><b>Threads.</b> Any.
  */
 public final class Backups {
+    /** A state machine that emits nothing for so long fails the backup, which would else keep its capture for ever. */
+    static final Duration PATIENCE = Duration.ofMinutes(10);
+
     private final NodeContext node;
     private final Applier<?, ?> applier;
     private final Reader reader;
@@ -45,7 +54,20 @@ public final class Backups {
                         file,
                         applier.capture()
                                 .ofMachines()
+                                .map(this::withPatience)
                                 .switchIfEmpty(Mono.error(() -> later("there is no state to back up just now")))));
+    }
+
+    private SortedMap<String, Flux<ByteBuffer>> withPatience(SortedMap<String, Flux<ByteBuffer>> states) {
+        SortedMap<String, Flux<ByteBuffer>> limited = new TreeMap<>(states);
+        limited.replaceAll((part, buffers) -> withPatience(buffers, node.threads().timers()));
+        return limited;
+    }
+
+    static Flux<ByteBuffer> withPatience(Flux<ByteBuffer> buffers, Scheduler timers) {
+        String why = "the backup has stood still for " + PATIENCE.toMinutes()
+                + " minutes: see whether the Flux of snapshot() completes, and whether the disk answers";
+        return buffers.timeout(PATIENCE, Flux.error(() -> new RaftException.Overloaded(why, Duration.ZERO)), timers);
     }
 
     private RaftException later(String why) {
