@@ -360,11 +360,15 @@ public final class Applier<C, R> {
         });
     }
 
+    /** The entries that a leader's snapshot has passed over, and that may have been applied here. Any thread. */
+    public List<Long> undoneBy(SnapshotMetadata snapshot, long handedOut) {
+        return skipping.undoneBy(snapshot, handedOut);
+    }
+
     /** The snapshot has replaced the log: it replaces the state, too, and entries after it are applied after that. */
     public void restore(SnapshotMetadata snapshot) {
         queue.post(() -> {
             if (!hasEnded()) {
-                skipping.reportUndoneBy(snapshot);
                 load(snapshot);
             }
         });

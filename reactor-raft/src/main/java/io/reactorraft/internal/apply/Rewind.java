@@ -11,7 +11,7 @@ import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +25,10 @@ import reactor.core.publisher.Mono;
  * <p>A young group has no snapshot yet. So the state before the first command is saved. No mark names that file, so it goes with the first
  * snapshot that has one, or at the next start.
  *
- * <p>A {@code DiskStateMachine} goes back to its store's last commit instead.
+ * <p>A {@code DiskStateMachine} goes back to its store's last commit instead. If that commit has the entry already, the store is filled
+ * anew from a full snapshot or from the whole log.
  *
- * <p><b>Threads.</b> Apply thread, but for {@link #failure} and {@link #alarms}.
+ * <p><b>Threads.</b> Apply thread, but for {@link #failure}, {@link #alarms} and {@link #isWithout}.
  */
 final class Rewind {
     private static final Logger LOG = LoggerFactory.getLogger(Rewind.class);
@@ -42,7 +43,7 @@ final class Rewind {
     private final StoreCommits commits;
     private final boolean hasStore;
     private final List<KeptState> kept;
-    private final Set<Long> without = new TreeSet<>();
+    private final Set<Long> without = ConcurrentHashMap.newKeySet();
     private @Nullable Mono<SnapshotMetadata> first;
     private volatile @Nullable Throwable firstFailure;
     private @Nullable SnapshotMetadata begin;

@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
 /**
  * Halts the {@link Applier} in front of an entry, and frees it once the log has every replica pass over that entry ({@link RaftNode#skip}).
  *
- * <p><b>Threads.</b> Apply thread, but for {@link #halt} and {@link #wayBack}.
+ * <p><b>Threads.</b> Apply thread, but for {@link #halt}, {@link #wayBack} and {@link #undoneBy}.
  */
 final class Skipping {
     private static final Logger LOG = LoggerFactory.getLogger(Skipping.class);
@@ -235,14 +235,12 @@ final class Skipping {
         return search.poison().getIndex();
     }
 
-    /** A leader's snapshot may stand for the {@code UNDO} of an entry that was applied here. */
-    void reportUndoneBy(SnapshotMetadata snapshot) {
-        long applied = applier.view().index();
-        long mayBeApplied = halt == null ? Math.max(applied, lastIndexAtStart) : applied;
-        for (long index : snapshot.getGroup().getPassedOverList()) {
-            if (index <= mayBeApplied && index > applier.view().skippedIndex() && !rewind.isWithout(index)) {
-                applier.listener().undid(index, index <= applied);
-            }
-        }
+    /** See {@link Applier#undoneBy}. Any thread. */
+    List<Long> undoneBy(SnapshotMetadata snapshot, long handedOut) {
+        AppliedView view = applier.view();
+        long mayBeApplied = Math.max(view.index(), halt == null ? Math.max(handedOut, lastIndexAtStart) : 0);
+        return snapshot.getGroup().getPassedOverList().stream()
+                .filter(index -> index <= mayBeApplied && index > view.skippedIndex() && !rewind.isWithout(index))
+                .toList();
     }
 }

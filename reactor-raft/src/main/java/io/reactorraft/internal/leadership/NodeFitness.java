@@ -196,10 +196,10 @@ public final class NodeFitness {
         return List.copyOf(raised);
     }
 
-    /** The group has skipped this entry, which this member had applied, or may have applied before its restart. */
+    /** The group has skipped this entry, which this member had applied, or may have applied. */
     public void undid(long index, boolean isCertain) {
         String message = "the group has skipped the entry at index " + index + ", which this member "
-                + (isCertain ? "had applied" : "may have applied before its restart")
+                + (isCertain ? "had applied" : "may have applied")
                 + ". Clients may have been told that the command succeeded, and later results and reads may rest on it."
                 + " Check what depends on the command, and then restart this member to clear the alarm";
         LOG.error("{}: {}", node.settings().logPrefix(), message);

@@ -58,7 +58,7 @@ record NodeComponents<C, R>(
         PendingReads reads = new PendingReads(node, directory, applier);
         Reader reader = new Reader(node, applier, reads);
         CommitStreams streams = new CommitStreams(node, applier, reader);
-        SnapshotTaker snapshots = new SnapshotTaker(node, applier, streams);
+        SnapshotTaker snapshots = new SnapshotTaker(node, applier, streams, directory::knowsItself);
         PendingProposals<R> proposals = new PendingProposals<>(node, directory, applier, clock, snapshots::logBound);
         NodeFitness health = new NodeFitness(node, () -> applier.view().index());
         LeaderWork leaderWork = new LeaderWork(leadership, directory);

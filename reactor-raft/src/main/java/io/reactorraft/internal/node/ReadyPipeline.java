@@ -6,6 +6,7 @@ import io.reactorraft.core.Ready;
 import io.reactorraft.core.Write;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.NodeFitness;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.read.PendingReads;
@@ -42,6 +43,8 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private final PendingReads reads;
     private final CommitStreams streams;
     private final NodeFitness health;
+    private final MemberDirectory directory;
+    private long handedOut;
 
     ReadyPipeline(NodeComponents<?, ?> parts, HeldMessages messages, LogQueue log) {
         this.node = parts.node();
@@ -50,6 +53,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         this.reads = parts.reads();
         this.streams = parts.streams();
         this.health = parts.health();
+        this.directory = parts.directory();
         this.messages = messages;
         this.log = log;
     }
@@ -72,6 +76,7 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
         }
         ApplyBatch committed = ready.committed();
         if (committed != null) {
+            handedOut = committed.last();
             streams.offer(committed.entries());
             applier.apply(committed);
         }
@@ -82,10 +87,19 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private void append(Write write) {
         SnapshotMetadata snapshot = write.snapshot();
         if (snapshot != null) { // a leader's, which takes the place of the log and of the state
+            reportUndoneBy(snapshot);
             applier.overtake(snapshot.getIndex()); // before the log loses what the applier may be about to read
             snapshots.giveUp();
         }
         log.append(write);
+    }
+
+    /** The alarm comes before the write. After the write, a new process could no longer tell what this member had applied. */
+    private void reportUndoneBy(SnapshotMetadata snapshot) {
+        if (directory.knowsItself()) {
+            applier.undoneBy(snapshot, handedOut)
+                    .forEach(index -> health.undid(index, index <= applier.view().index()));
+        }
     }
 
     private void send(Message message) {

@@ -22,8 +22,10 @@ import io.reactorraft.spi.Metric;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,6 +75,7 @@ public final class SnapshotTaker {
     private final SharedLog shared;
     private final LogCompaction compaction;
     private final SnapshotKinds kinds;
+    private final BooleanSupplier hasJoined;
     private final boolean isTemporary;
     private volatile long tidiedBytes; // of the log, when the latest snapshot that has shortened it was captured
 
@@ -94,11 +97,12 @@ public final class SnapshotTaker {
             AtomicReference<@Nullable Long> progressNanos,
             AtomicBoolean isDecided) {}
 
-    public SnapshotTaker(NodeContext node, Applier<?, ?> applier, CommitStreams streams) {
+    public SnapshotTaker(NodeContext node, Applier<?, ?> applier, CommitStreams streams, BooleanSupplier hasJoined) {
         this.node = node;
         this.settings = node.settings();
         this.services = node.services();
         this.applier = applier;
+        this.hasJoined = hasJoined;
         this.isTemporary = services.log().isTemporary();
         this.shared = new SharedLog(services.log(), settings.groupId());
         this.transfers = new SnapshotTransfers(
@@ -222,7 +226,7 @@ public final class SnapshotTaker {
         kinds.tick(core, isWanted, view.index());
         if (isWanted) {
             start(settings.config().electionTimeout(), true);
-        } else if (view.skippedIndex() > latest.getIndex() && !isBehindTheMark()) {
+        } else if (view.skippedIndex() > latest.getIndex() && !isBehindTheMark() && !readsOfThePast()) {
             start(settings.config().electionTimeout());
         } else if (shared.wantsSnapshot(view.index()) && mayTake()) {
             start(settings.config().electionTimeout());
@@ -236,7 +240,12 @@ public final class SnapshotTaker {
     }
 
     private boolean mayTake() {
-        return applier.mayCapture() && !isBehindTheMark() && !isBeingFounded();
+        return applier.mayCapture() && !isBehindTheMark() && !isBeingFounded() && !readsOfThePast();
+    }
+
+    /** A new member had no say in skips from before it joined. It may have applied such an entry, which no snapshot may hold. */
+    private boolean readsOfThePast() {
+        return !hasJoined.getAsBoolean() && !services.log().isFull();
     }
 
     /** Members that a group is founded with ask each other for its first entry, which they find by the mark before it. */
@@ -284,37 +293,44 @@ public final class SnapshotTaker {
         return Mono.defer(() -> {
             UnderWay next = underWay.get();
             Last newest = last;
-            boolean isThere = (next == null || next.isFull == isFull)
-                    && newest.snapshot.getSizeBytes() > 0
-                    && !newest.snapshot.getSnapshotId().equals(unreadable)
-                    && newest.snapshot.getIndex() == applier.view().index()
-                    && newest.snapshot.getIndex() >= index
-                    && Note.isThin(newest.snapshot) != isFull;
-            if (isThere) { // the log before it may not have been deleted yet
-                return tidy(newest).thenReturn(newest.snapshot).onErrorResume(failed -> {
-                    if (failed instanceof NoSuchFileException) { // somebody has deleted it
-                        unreadable = newest.snapshot.getSnapshotId();
-                        return take(index, isFull);
-                    }
-                    return Mono.just(newest.snapshot);
-                });
-            }
-            UnderWay mine =
-                    new UnderWay(isFull, Sinks.one(), Sinks.empty(), new AtomicReference<>(), new AtomicBoolean());
-            UnderWay others = underWay.compareAndExchange(null, mine);
-            if (others == null) {
-                run(mine);
-            }
-            return (others == null ? mine : others)
-                    .told
-                    .asMono() // it may have been captured before the caller's write
-                    .onErrorResume(
-                            failed -> isFull && others != null && !others.isFull && !others.equals(underWay.get()),
-                            failed -> take(index, true))
-                    .flatMap(taken -> taken.getIndex() >= index && !(isFull && Note.isThin(taken))
-                            ? Mono.just(taken)
-                            : take(index, isFull));
+            boolean isThere = (next == null || next.isFull == isFull) && isCurrent(newest.snapshot, index, isFull);
+            return isThere ? reuse(newest, index, isFull) : runOrJoin(index, isFull);
         });
+    }
+
+    private boolean isCurrent(SnapshotMetadata snapshot, long index, boolean isFull) {
+        return snapshot.getSizeBytes() > 0
+                && !snapshot.getSnapshotId().equals(unreadable)
+                && snapshot.getIndex() == applier.view().index()
+                && snapshot.getIndex() >= index
+                && Note.isThin(snapshot) != isFull;
+    }
+
+    /** The log before the snapshot may not have been deleted yet. */
+    private Mono<SnapshotMetadata> reuse(Last newest, long index, boolean isFull) {
+        return tidy(newest).thenReturn(newest.snapshot).onErrorResume(failed -> {
+            if (failed instanceof NoSuchFileException) { // somebody has deleted it
+                unreadable = newest.snapshot.getSnapshotId();
+                return take(index, isFull);
+            }
+            return Mono.just(newest.snapshot);
+        });
+    }
+
+    /** A snapshot that is under way may have been captured before the caller's write, or be thin. Another one follows then. */
+    private Mono<SnapshotMetadata> runOrJoin(long index, boolean isFull) {
+        UnderWay mine = new UnderWay(isFull, Sinks.one(), Sinks.empty(), new AtomicReference<>(), new AtomicBoolean());
+        UnderWay awaited = Objects.requireNonNullElse(underWay.compareAndExchange(null, mine), mine);
+        if (awaited.equals(mine)) {
+            run(mine);
+        }
+        boolean isTooThin = isFull && !awaited.isFull;
+        return awaited.told
+                .asMono()
+                .onErrorResume(failed -> isTooThin && !awaited.equals(underWay.get()), failed -> take(index, true))
+                .flatMap(taken -> taken.getIndex() >= index && !(isFull && Note.isThin(taken))
+                        ? Mono.just(taken)
+                        : take(index, isFull));
     }
 
     private void run(UnderWay mine) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -134,6 +135,20 @@ class RefusedStoreTest {
         NodesOnDisk nodes = stoppedAfter(2);
         Files.writeString(file(nodes), "no digits");
         assertRefused(nodes, Kind.STATE_MACHINE, "cannot open its store");
+    }
+
+    @Test
+    void aStoreThatCannotBeMadeIsNamed() throws IOException {
+        NodesOnDisk nodes = stoppedAfter(2);
+        Path stores = Objects.requireNonNull(nodes.folder("n1").getParent());
+        Files.move(stores, root.resolve("away"));
+        Files.writeString(stores, "a file in the place of the folder");
+
+        Told<Void> start = nodes.start("n1");
+        nodes.pass(10);
+
+        assertThat(start.error()).hasMessageContaining(nodes.folder("n1").toString());
+        assertThat(nodes.store("n1").calls).isEmpty();
     }
 
     private static void changeNote(NodesOnDisk nodes, Consumer<StoreNote.Builder> change) throws IOException {

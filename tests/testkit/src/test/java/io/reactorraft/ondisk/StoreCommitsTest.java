@@ -250,4 +250,28 @@ class StoreCommitsTest {
                         .error())
                 .isInstanceOf(RaftException.Stopped.class);
     }
+
+    @Test
+    void anUndoneWriteIsToldBeforeALeadersSnapshotReplacesTheLog() {
+        NodesOnDisk nodes = new NodesOnDisk(root, 3, NodesOnDisk.SHORT_LOG).started();
+        propose(nodes, VirtualCluster.Journal.HALF + " for n1 n2", 1);
+        nodes.stop("n3");
+        nodes.pass(5);
+        ClusterSteps.skipWhereHalted(nodes.cluster, "n3");
+        nodes.pass(5);
+        nodes.write(0, 100);
+        long before = nodes.mark("n3").getIndex();
+        nodes.cluster.network.lose(message -> true);
+        nodes.start("n3");
+        nodes.pass(1);
+
+        nodes.cluster.log("n3").stall();
+        nodes.cluster.network.lose(message -> false);
+        nodes.pass(5);
+
+        assertThat(nodes.mark("n3").getIndex()).isEqualTo(before);
+        assertThat(nodes.cluster.node("n3").status().alarms())
+                .extracting(Alarm::kind)
+                .contains(Alarm.Kind.WRITE_UNDONE);
+    }
 }

@@ -1,6 +1,5 @@
 package io.reactorraft.simulation.replicas;
 
-import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
@@ -33,7 +32,6 @@ final class Replica {
     private boolean isFounder = true;
     private boolean isBeingReplaced;
     private long forgottenNanos = -1;
-    private long installedAtStart;
     private @Nullable RaftNode<?, ?> node;
     private boolean hasEnded;
     private boolean hasToldOfUndoneWrite;
@@ -42,7 +40,6 @@ final class Replica {
     private int history;
     private boolean isOnDisk;
     private boolean hasDied;
-    private boolean failsOnSkipped;
     private boolean isBeingStopped;
     private boolean wasAskedForSnapshot;
     private boolean isToBeRefused;
@@ -137,10 +134,7 @@ final class Replica {
                 || (node != null && node.status().alarms().stream().anyMatch(Replica::tellsOfUndoneWrite));
     }
 
-    /**
-     * Whether it has lost all that it knew of its acknowledgements since then. The operator has thrown its disk away, or its process has
-     * ended when a leader's snapshot had replaced the log and not yet the state.
-     */
+    /** Whether the operator has thrown its disk away since then, with all that it knew of its acknowledgements. */
     boolean hasForgottenSince(long nanos) {
         return forgottenNanos >= nanos;
     }
@@ -178,9 +172,6 @@ final class Replica {
     }
 
     boolean failsOn(Command command, long index) {
-        if (failsOnSkipped && group.log().undoneAt(index) != CommittedLog.NEVER) {
-            return true;
-        }
         return command.failsOn().contains(id()) && !corrected.contains(index);
     }
 
@@ -197,7 +188,6 @@ final class Replica {
         world.tell(id(), () -> "starts with " + program + (isOnDisk ? " on disk" : ""));
         wasAskedForSnapshot = false;
         failure = null;
-        installedAtStart = host.installedIndex();
         if (group.isOnDisk()) {
             marks = new SnapshotMarks(this, group);
             host.watchSnapshots(marks);
@@ -295,20 +285,12 @@ final class Replica {
             if (store != null && store.hasChanges()) {
                 group.count(StoreReached.COMMANDS_LOST_BY_A_CRASH);
             }
-            if (store != null && host.installedIndex() > installedAtStart && isStoreBefore(host.installedIndex())) {
-                forgottenNanos = world.now();
-            }
             onCrash.run();
             world.tell(id(), () -> "crashes");
             hasToldOfUndoneWrite = hasToldOfUndoneWrite();
             node = null;
             host.crash();
         }
-    }
-
-    private boolean isStoreBefore(long index) {
-        ByteString note = FileImage.of(host.dataDir()).note();
-        return note == null || DiskLedger.endOf(note).getIndex() < index;
     }
 
     /** The group is asked to give up this member's disk, so its node may be refused and end. */
@@ -318,9 +300,6 @@ final class Replica {
 
     /** Starts it on an empty disk, from which it joins the group. */
     void startEmpty() {
-        // The first replacement may have committed a skipped entry while it read the log, and the next one would do so
-        // again.
-        failsOnSkipped = group.isOnDisk() && !isFounder;
         loseDisk();
         start();
     }
