@@ -95,9 +95,17 @@ final class SnapshotMarks implements Consumer<SnapshotStep> {
         for (Peer peer : status.peers()) {
             Peer.Progress progress = peer.progress();
             if (peer.active() && progress != null && progress.match() < replaced.index) {
-                world.violation(replica.id() + " gives up its full snapshot, which "
-                        + peer.member().id() + " still needs");
+                world.after(1, () -> stillNeeded(peer, replaced));
             }
+        }
+    }
+
+    /** The status shows only after the loop's turn that a leader has stepped down in it, and owes nobody a snapshot. */
+    private void stillNeeded(Peer peer, Copy replaced) {
+        Leadership now = replica.isUp() ? replica.node().status().leadership() : null;
+        if (now != null && now.role() == Role.LEADER && now.term() == replaced.term) {
+            world.violation(replica.id() + " gives up its full snapshot, which "
+                    + peer.member().id() + " still needs");
         }
     }
 
