@@ -103,7 +103,8 @@ final class LogOpening {
     /** What a log may take of disk and memory. */
     record Sizes(WalConfig config, LogBudget budget, SegmentRoom room) {}
 
-    private WalWriter begin(LogDirectory directory, Recovery.Result found, SegmentStart start, Wiring wiring, DirectoryLock held)
+    private WalWriter begin(
+            LogDirectory directory, Recovery.Result found, SegmentStart start, Wiring wiring, DirectoryLock held)
             throws IOException {
         if (found.tear() != null) {
             log.warn(

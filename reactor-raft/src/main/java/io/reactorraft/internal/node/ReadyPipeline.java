@@ -98,7 +98,8 @@ final class ReadyPipeline extends BaseSubscriber<Ready> {
     private void reportUndoneBy(SnapshotMetadata snapshot) {
         if (directory.knowsItself()) {
             applier.undoneBy(snapshot, handedOut)
-                    .forEach(index -> health.undid(index, index <= applier.view().index()));
+                    .forEach(
+                            index -> health.undid(index, index <= applier.view().index()));
         }
     }
 

@@ -60,7 +60,8 @@ public final class Backups {
 
     private SortedMap<String, Flux<ByteBuffer>> withPatience(SortedMap<String, Flux<ByteBuffer>> states) {
         SortedMap<String, Flux<ByteBuffer>> limited = new TreeMap<>(states);
-        limited.replaceAll((part, buffers) -> withPatience(buffers, node.threads().timers()));
+        limited.replaceAll(
+                (part, buffers) -> withPatience(buffers, node.threads().timers()));
         return limited;
     }
 

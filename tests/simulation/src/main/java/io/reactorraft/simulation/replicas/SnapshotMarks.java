@@ -89,7 +89,8 @@ final class SnapshotMarks implements Consumer<SnapshotStep> {
         if (replaced == null
                 || hasUnfinishedSave()
                 || status.leadership().term() != replaced.term
-                || world.now() - replaced.nanos > group.config().electionTimeout().toNanos()) {
+                || world.now() - replaced.nanos
+                        > group.config().electionTimeout().toNanos()) {
             return;
         }
         for (Peer peer : status.peers()) {
