@@ -41,7 +41,6 @@ final class JobRaces {
 
     /** The run's instance is cut off three times. The outcome counts the first time, and then meets a later run, open or broken off. */
     static boolean outcomeMeetsAnotherOwner(StoreScene scene) {
-        Runs runs = scene.firings.runs();
         scene.stage.expect("the way back is open", 0, () -> rulesOf(scene) < LATE_OUTCOMES_VERSION);
         Runs.Run counts = cutOffUntilBrokenOff(scene);
         if (counts == null) {
