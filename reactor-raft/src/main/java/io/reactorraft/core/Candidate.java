@@ -108,7 +108,12 @@ final class Candidate implements RoleState {
         }
         context.promises().await(answer);
         tally.count(answer.getFrom(), !answer.getReject());
-        return switch (tally.verdict(node.configuration().quorum())) {
+        return verdict();
+    }
+
+    /** The role that the answers so far give this node, which may be this one. */
+    RoleState verdict() {
+        return switch (tally.verdict(node.quorum())) {
             case OPEN -> this;
             case LOST -> new Follower(context);
             case WON -> isPreVote() ? new Candidate(context, Round.ELECTION, this) : new Leader(context);

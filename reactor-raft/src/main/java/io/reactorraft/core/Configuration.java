@@ -116,6 +116,21 @@ final class Configuration {
         return voters.size() == 1 && votes(id);
     }
 
+    /** The other voter, if each side has the same two voters and this member is one of them. Otherwise it is {@link NodeState#NOBODY}. */
+    String otherOfTwo(String id) {
+        boolean isOneOfTwo = voters.size() == 2 && votes(id) && sides().size() == 1;
+        return isOneOfTwo ? voters.get(1 - voters.indexOf(id)) : NodeState.NOBODY;
+    }
+
+    /** Whether the same members are a quorum in both. That holds for a joint phase in which only learners change. */
+    boolean decidesLike(Configuration other) {
+        return sides().equals(other.sides());
+    }
+
+    private Set<List<String>> sides() {
+        return Set.copyOf(quorum.sides());
+    }
+
     Quorum quorum() {
         return quorum;
     }
@@ -152,6 +167,10 @@ final class Configuration {
                 .filter(seat -> seat.isOnOldSide != seat.isOnNewSide)
                 .count();
         return isDirect && movedVotes > 1 ? ChangeObjection.SEVERAL_VOTERS : null;
+    }
+
+    Configuration afterIfItFits(SeatChange change) {
+        return objectionTo(change) == null ? after(change) : this;
     }
 
     /** The configuration after the change, which must fit. */

@@ -108,7 +108,7 @@ final class Following {
             log.commitTo(index);
         } else {
             log.restore(snapshot);
-            node.adopt(configuration);
+            node.restore(configuration, index);
             node.keepApart(false);
         }
     }

@@ -31,12 +31,15 @@ final class Leader implements RoleState {
     /** The index up to which the leader's own disk will accept its log, as a follower does. */
     private long ownAcceptance;
 
+    private long lastIndexOfFormerVoters;
+
     Leader(RoleContext context) {
         this.context = context;
         config = context.config();
         node = context.node();
         log = context.log();
         ownAcceptance = log.lastIndex();
+        lastIndexOfFormerVoters = log.lastIndex();
         timer = new Countdown(config.electionTicks);
         followers = new Followers(config, node.configuration(), log.lastIndex());
         lease = new LeaderLease(context.promises(), node, log, followers);
@@ -80,7 +83,7 @@ final class Leader implements RoleState {
     /** A leader that no majority has answered for an election timeout can serve nobody, and makes way (thesis §6.2). */
     @Override
     public RoleState timedOut() {
-        if (config.checkQuorum && !followers.takeRollCall(node.configuration().quorum())) {
+        if (config.checkQuorum && !followers.takeRollCall(node.quorum())) {
             return new Follower(context);
         }
         timer.restart();
@@ -128,7 +131,7 @@ final class Leader implements RoleState {
         return propose(proposal.getEntriesList());
     }
 
-    private StepOutcome propose(List<Entry> entries) {
+    StepOutcome propose(List<Entry> entries) {
         boolean isOpen = node.configuration().has(node.id()) && !handover.isUnderWay();
         if (!isOpen || !proposals.append(entries)) {
             return StepOutcome.PROPOSAL_DROPPED;
@@ -202,7 +205,7 @@ final class Leader implements RoleState {
      * <p>Replicas are counted only for an entry of this term. An older entry can be replaced although a majority holds it (§5.4.2, figure 8).
      */
     private void commit() {
-        long held = followers.heldBy(node.configuration().quorum());
+        long held = followers.heldBy(node.quorum());
         boolean isNew = held > log.commit() && log.matches(held, node.term());
         // While promises last, an earlier leader may still answer reads by its lease.
         if (isNew && context.promises().awaitedNanos() == 0) {
@@ -232,12 +235,25 @@ final class Leader implements RoleState {
         Configuration now = node.configuration();
         followers.reseat(now, id -> before.keepsThroughout(change, id), log.lastIndex());
         handover.keepIf(now::votes);
+        if (!now.decidesLike(before)) {
+            lastIndexOfFormerVoters = log.lastIndex();
+        }
         // §6 has a leader without a vote step down. Here it stays, because the runtime hands leadership over first.
         if (now.votes(node.id())) {
             replication.markLaggingDue();
-            commit(); // A smaller quorum may have agreed already.
-            dispatch();
-            reads.answerConfirmed();
+            quorumChanged();
         }
+    }
+
+    /** A smaller quorum may have agreed already. */
+    void quorumChanged() {
+        commit();
+        dispatch();
+        reads.answerConfirmed();
+    }
+
+    /** This leader has appended all entries after this index, and has done so while the present voters were in force. */
+    long lastIndexOfFormerVoters() {
+        return lastIndexOfFormerVoters;
     }
 }

@@ -50,8 +50,7 @@ final class LeaderLease {
         if (!log.matches(log.commit(), node.term())) {
             return new LeaseRounds(begun, 0, false);
         }
-        Configuration configuration = node.configuration();
-        long confirmed = followers.confirmedBy(configuration.quorum(), member -> member.confirmedRound, begun);
-        return new LeaseRounds(begun, confirmed, configuration.isSoleVoter(node.id()));
+        long confirmed = followers.confirmedBy(node.quorum(), member -> member.confirmedRound, begun);
+        return new LeaseRounds(begun, confirmed, node.needsNobody());
     }
 }

@@ -59,7 +59,7 @@ final class LeaderReads {
         if (early.isEmpty()) {
             return;
         }
-        boolean needsNobody = node.configuration().isSoleVoter(node.id());
+        boolean needsNobody = node.needsNobody();
         for (Request request : Outbox.drain(early)) {
             if (needsNobody) {
                 answer(request, log.commit());
@@ -98,7 +98,7 @@ final class LeaderReads {
 
     /** Answers the reads that a quorum of the current configuration has confirmed. */
     void answerConfirmed() {
-        long confirmed = followers.confirmedBy(node.configuration().quorum(), member -> member.confirmedRead, newest);
+        long confirmed = followers.confirmedBy(node.quorum(), member -> member.confirmedRead, newest);
         while (!unconfirmed.isEmpty() && unconfirmed.getFirst().number <= confirmed) {
             Numbered read = unconfirmed.removeFirst();
             answer(read.request, read.index);

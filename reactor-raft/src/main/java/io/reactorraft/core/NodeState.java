@@ -1,5 +1,7 @@
 package io.reactorraft.core;
 
+import java.util.List;
+import io.reactorraft.quorum.Quorum;
 import io.reactorraft.proto.HardState;
 
 /** What a node knows of itself and its group in every role: the term, its vote in that term, and the configuration (figure 2). */
@@ -9,18 +11,34 @@ final class NodeState {
     static final String NOBODY = "";
 
     private final String id;
+    private final Quorum ownQuorum;
     private long term;
     private String vote;
     private Configuration configuration;
     private String firstLeaderOfTerm = NOBODY;
     private boolean isKeptApart;
     private boolean isItself = true;
+    private String otherVoter;
+    private long votersSince;
+    private boolean wasSoleVoter;
+    private Tie tie = Tie.NONE;
 
-    NodeState(String id, HardState hardState, Configuration configuration) {
+    /** How far this node has come in breaking a tie, in this term and with these voters. See {@link TieBreak}. */
+    private enum Tie {
+        NONE,
+        ASKED,
+        ALONE
+    }
+
+    /** The configuration is that of the entry at this index. */
+    NodeState(String id, HardState hardState, Configuration configuration, long index) {
         this.id = id;
         this.term = hardState.getTerm();
         this.vote = hardState.getVote();
         this.configuration = configuration;
+        this.otherVoter = configuration.otherOfTwo(id);
+        this.votersSince = index;
+        this.ownQuorum = new Quorum(List.of(List.of(id)));
     }
 
     String id() {
@@ -43,6 +61,7 @@ final class NodeState {
         term = later;
         vote = NOBODY;
         firstLeaderOfTerm = NOBODY;
+        tie = Tie.NONE;
     }
 
     String vote() {
@@ -57,8 +76,71 @@ final class NodeState {
         return configuration;
     }
 
-    void adopt(Configuration next) {
+    /** The change at this index is in force. */
+    void adopt(Configuration next, long index) {
+        if (!next.decidesLike(configuration)) {
+            votersChanged(next, index, configuration.isSoleVoter(id));
+        }
         configuration = next;
+    }
+
+    /** The snapshot at this index is in force. Nobody knows how often the voters have changed before it. */
+    void restore(Configuration next, long index) {
+        votersChanged(next, index, false);
+        configuration = next;
+    }
+
+    private void votersChanged(Configuration next, long index, boolean wasSole) {
+        otherVoter = next.otherOfTwo(id);
+        votersSince = index;
+        wasSoleVoter = wasSole;
+        tie = Tie.NONE;
+    }
+
+    /** The voters whose agreement this node needs. */
+    Quorum quorum() {
+        return isAlone() ? ownQuorum : configuration.quorum();
+    }
+
+    /** Whether this node decides everything by itself. */
+    boolean needsNobody() {
+        return isAlone() || configuration.isSoleVoter(id);
+    }
+
+    /** The other voter if there are two, and this node is one of them. Otherwise it is {@link #NOBODY}. */
+    String otherVoter() {
+        return otherVoter;
+    }
+
+    /** No change of the voters after this index is in force. */
+    long votersSince() {
+        return votersSince;
+    }
+
+    /** Whether this node was the only voter before the latest change of the voters. */
+    boolean wasSoleVoter() {
+        return wasSoleVoter;
+    }
+
+    /** Whether this node, which is one of two voters, would still be needed for every decision under the other configuration. */
+    boolean keepsItsVetoIn(Configuration next) {
+        return next.decidesLike(configuration) || next.isSoleVoter(id);
+    }
+
+    void askToGoAlone() {
+        tie = isAlone() ? Tie.ALONE : Tie.ASKED;
+    }
+
+    boolean hasAskedToGoAlone() {
+        return tie != Tie.NONE;
+    }
+
+    void goOnAlone() {
+        tie = Tie.ALONE;
+    }
+
+    boolean isAlone() {
+        return tie == Tie.ALONE;
     }
 
     /**

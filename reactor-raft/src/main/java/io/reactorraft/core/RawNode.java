@@ -33,6 +33,7 @@ public final class RawNode {
     private final Promises promises;
     private final Admission admission;
     private final Readiness readiness;
+    private final TieBreak tieBreak;
 
     /**
      * A node as its disk has it.
@@ -66,12 +67,13 @@ public final class RawNode {
         this.config = config;
         log = new RaftLog(view, new Applying(config.maxCommittedBytes, start), commit, entrySize);
         log.begin(config.termStarts);
-        node = new NodeState(config.id, hardState, ConfStates.read(confState));
+        node = new NodeState(config.id, hardState, ConfStates.read(confState), start);
         core = new RaftCore(RoleContext.of(config, node, log));
         promises = core.context.promises();
         admission = new Admission(node, log);
         writes = new WriteQueue(node, log, core.context.outbox());
         readiness = new Readiness(core, writes);
+        tieBreak = new TieBreak(core);
     }
 
     private static void require(boolean valid, String contradiction) {
@@ -155,7 +157,7 @@ public final class RawNode {
      */
     public ConfState applyConfChange(long index, ConfChangeV2 change) {
         if (index > log.restoredIndex()) {
-            core.apply(SeatChange.of(change));
+            core.apply(SeatChange.of(change), index);
         }
         return node.configuration().toConfState();
     }
@@ -297,6 +299,11 @@ public final class RawNode {
     /** Whether this node hands its leadership over. It takes no proposals meanwhile. */
     public boolean isTransferring() {
         return core.role() instanceof Leader leader && leader.handover.isUnderWay();
+    }
+
+    /** What lets one of two voters go on alone. It does nothing unless it is asked to. */
+    public TieBreak tieBreak() {
+        return tieBreak;
     }
 
     /** Forgets who leads, so that pre-votes can be granted at once. */

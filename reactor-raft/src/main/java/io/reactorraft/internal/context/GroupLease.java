@@ -1,5 +1,10 @@
 package io.reactorraft.internal.context;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import io.reactorraft.proto.WholeVoters;
+import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.core.TieBreak;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.proto.LeaseQuestion;
@@ -41,6 +46,22 @@ public interface GroupLease {
     /** Whether this leader has heard lately that the member could renew the lease. */
     default boolean isStoreReachedBy(String peerId) {
         return true;
+    }
+
+    /** Whether one of two voters can go on alone, so that two members may both vote. */
+    default boolean breaksTies() {
+        return false;
+    }
+
+    /** From now on the renewals of this leader name these voters as whole. With null they leave the record's names alone. */
+    default void vouch(@Nullable WholeVoters whole) {}
+
+    /**
+     * Reads the record, lets the core decide, and has the record name this member alone. Emits the request if the record has taken it, and
+     * is empty otherwise. Never fails.
+     */
+    default Mono<TieBreak.Request> breakTie(Function<GroupRecord, Mono<TieBreak.Request>> decide) {
+        return Mono.empty();
     }
 
     /** What this node shows when it asks to join. */

@@ -1,5 +1,11 @@
 package io.reactorraft.internal.members;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.reactorraft.spi.PeerStatus;
+import io.reactorraft.proto.Standing;
+import io.reactorraft.internal.proposal.KnownRules;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.Member;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
@@ -39,6 +45,7 @@ final class Attendance {
     private static final int QUIET_TIMEOUTS = 2;
     private static final int SILENT_TIMEOUTS = 5;
 
+    private final NodeContext node;
     private final String selfId;
     private final MemberDirectory directory;
     private final PeerWatch peers;
@@ -48,12 +55,13 @@ final class Attendance {
     private long nowNanos;
     private long listensSinceNanos;
 
-    Attendance(NodeSettings settings, MemberDirectory directory, PeerWatch peers, Successors successors) {
+    Attendance(NodeContext node, MemberDirectory directory, PeerWatch peers, Successors successors) {
+        this.node = node;
         this.successors = successors;
-        this.selfId = settings.id();
+        this.selfId = node.settings().id();
         this.directory = directory;
         this.peers = peers;
-        this.timeoutNanos = settings.config().electionTimeout().toNanos();
+        this.timeoutNanos = node.config().electionTimeout().toNanos();
     }
 
     /** Looks at all members. At every tick of this node's leadership. */
@@ -79,6 +87,7 @@ final class Attendance {
     private List<Candidate> look(RawNode core, boolean needsState) {
         Map<String, io.reactorraft.proto.Member> logged = directory.roster().members();
         Map<String, PeerProgress> progress = core.progress();
+        Set<String> tieBreakers = tieBreakers();
         List<Candidate> all = new ArrayList<>();
         for (Member member : directory.all()) {
             String id = member.id();
@@ -94,9 +103,24 @@ final class Attendance {
                     member.tags().getOrDefault(ZONE, ""),
                     !member.learner(),
                     Objects.requireNonNull(logged.get(id)).getStage(),
-                    id.equals(selfId) ? Health.CAUGHT_UP : health(member, keepsUp)));
+                    id.equals(selfId) ? Health.CAUGHT_UP : health(member, keepsUp), tieBreakers.contains(id)));
         }
         return all;
+    }
+
+    /** A member of release 0.5 cannot go on alone, so a second vote would gain the group nothing. */
+    private Set<String> tieBreakers() {
+        if (!node.lease().breaksTies()) {
+            return Set.of();
+        }
+        Set<String> ids = new HashSet<>(Set.of(selfId));
+        for (PeerStatus peer : node.services().transport().status(node.groupId())) {
+            Standing standing = peer.standing();
+            if (standing != null && standing.getRuntimeVersion() >= KnownRules.BREAKS_TIES) {
+                ids.add(peer.peerId());
+            }
+        }
+        return ids;
     }
 
     private Health health(Member member, boolean keepsUp) {

@@ -64,7 +64,7 @@ public final class GroupMembers {
         this.handover = handover;
         this.plannedStop = new PlannedStop(node, directory, broadcaster, peerWatch, handover.drains(), client);
         this.changes = settings.isSelfManaged()
-                ? new VoterReconciler(settings, directory, peerWatch, plannedStop, handover)
+                ? new VoterReconciler(node, directory, peerWatch, plannedStop, handover)
                 : new MembershipChanges(
                         settings,
                         proposals::proposeOwn,

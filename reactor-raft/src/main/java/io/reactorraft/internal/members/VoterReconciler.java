@@ -1,5 +1,6 @@
 package io.reactorraft.internal.members;
 
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.ConfStates;
 import io.reactorraft.core.RaftRole;
@@ -64,17 +65,16 @@ final class VoterReconciler implements MemberChanges {
     private boolean isUnderWay;
 
     VoterReconciler(
-            NodeSettings settings,
-            MemberDirectory directory,
+            NodeContext node, MemberDirectory directory,
             PeerWatch peers,
             PlannedStop plannedStop,
             LeadershipHandover handover) {
         this.handover = handover;
-        this.settings = settings;
+        this.settings = node.settings();
         this.directory = directory;
         this.peers = peers;
         this.plannedStop = plannedStop;
-        this.attendance = new Attendance(settings, directory, peers, handover.successors());
+        this.attendance = new Attendance(node, directory, peers, handover.successors());
         this.requests = new SeatRequests(settings);
         this.succession = new Succession(settings);
     }
@@ -134,6 +134,11 @@ final class VoterReconciler implements MemberChanges {
 
     /** Answers whether there was something to do. */
     private boolean takeStep(RawNode core, Roster roster, List<Candidate> members, long nowNanos) {
+        if (core.tieBreak().isAlone()) {
+            // The other voter keeps its session as a learner, and gets its vote back once it has acknowledged this change.
+            String other = core.tieBreak().otherVoter();
+            return propose(core, List.of(ConfStates.single(ConfChangeType.ADD_LEARNER, other)), List.of());
+        }
         // Stages come first, or votes would go to members that leave.
         boolean hasNewStages = roster.all().stream().anyMatch(member -> requests.stageOf(member) != member.getStage());
         if (hasNewStages && changeMembers(core, roster, members)) {

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>Five staying members or more have five voters, three or four have three, and fewer have one. Silent members count, so silence
  *       never shrinks a majority. Members that leave or are gone do not count.
+ *   <li>Two members have two voters if both can break a tie, which needs a store.
  *   <li>Only a learner that has caught up gets a vote. While there are too few, the group has the next smaller odd number of voters.
  *   <li>Voters keep their votes, unless they are silent, or another choice spreads the votes more evenly over the zones.
  *   <li>The leader always keeps its vote. A leader that leaves votes beside its successors, and the next leader takes that vote away.
@@ -47,8 +48,9 @@ final class VoterSelection {
      * A member, as the leader sees it.
      *
      * @param zone empty if the member names none; all such members share a zone
+     * @param breaksTies whether it could go on alone as one of two voters
      */
-    record Candidate(String id, String zone, boolean votes, Stage stage, Health health) {}
+    record Candidate(String id, String zone, boolean votes, Stage stage, Health health, boolean breaksTies) {}
 
     private final List<Candidate> members;
     private final Candidate leader;
@@ -81,6 +83,9 @@ final class VoterSelection {
                 .filter(member -> member.stage() == Stage.STAYS && member.health() != Health.GONE)
                 .toList();
         List<Candidate> ranked = rank(staying, fit);
+        if (ranked.size() == 2  && ranked.stream().allMatch(Candidate::breaksTies) && doMostAnswer(ranked)) {
+            return ids(Stream.concat(ranked.stream(), Stream.of(leader)));
+        }
         for (int seats = ranked.size() - 1 + ranked.size() % 2; seats > 0; seats -= 2) {
             List<Candidate> chosen = ranked.subList(0, seats);
             if (doMostAnswer(chosen)) {

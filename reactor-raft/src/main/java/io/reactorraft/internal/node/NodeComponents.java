@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
@@ -39,7 +40,8 @@ record NodeComponents<C, R>(
         Reader reader,
         CommitStreams streams,
         NodeFitness health,
-        LeadershipHandover handover,
+        TieBreaker tieBreaker,
+ LeadershipHandover handover,
         TransferRequests transfer,
         NodeStatus status,
         PeerWatch peers,
@@ -77,9 +79,7 @@ record NodeComponents<C, R>(
                 snapshots,
                 reads,
                 reader,
-                streams,
-                health,
-                handover,
+                streams, health, new TieBreaker(node, health), handover,
                 new TransferRequests(node, directory, leadership, handover, leaderWork),
                 status,
                 peers,

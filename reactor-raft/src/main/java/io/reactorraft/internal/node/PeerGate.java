@@ -1,5 +1,6 @@
 package io.reactorraft.internal.node;
 
+import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.Successors;
@@ -25,6 +26,7 @@ final class PeerGate implements Transport.Receiver {
     private final NodeContext node;
     private final MessageFilter filter;
     private final LostLeader lostLeader;
+    private final TieBreaker tieBreaker;
     private final HostedMemory memory;
     private final PeerWatch peers;
     private final Successors successors;
@@ -43,6 +45,7 @@ final class PeerGate implements Transport.Receiver {
         this.transfers = parts.snapshots().transfers();
         this.filter = filter;
         this.lostLeader = lostLeader;
+        this.tieBreaker = parts.tieBreaker();
         this.memory = memory;
         this.requests = requests;
     }
@@ -61,6 +64,7 @@ final class PeerGate implements Transport.Receiver {
             return; // refused on purpose, and not dropped for want of room
         }
         lostLeader.heard(taken);
+        tieBreaker.heard(taken);
         if (taken.getType() == MessageType.MSG_READ_INDEX) {
             node.lease().whenHeld(taken.getFrom(), () -> post(taken));
         } else {
@@ -84,6 +88,7 @@ final class PeerGate implements Transport.Receiver {
         peers.gone(peerId);
         successors.gone(peerId);
         lostLeader.gone(peerId);
+        tieBreaker.gone(peerId);
     }
 
     @Override

@@ -49,6 +49,7 @@ final class TickWork implements RunLoop.Turn {
             parts.health().passTime(core);
             parts.members().tick(core);
             parts.peers().passTime(core);
+            parts.tieBreaker().passTime(core);
         }
     }
 
@@ -61,6 +62,8 @@ final class TickWork implements RunLoop.Turn {
         parts.handover().tick(core);
         parts.transfer().tick(core);
         lostLeader.tick(core);
+        parts.tieBreaker().passTime(core);
+        parts.tieBreaker().askIfDue(core);
         if (parts.leadership().latest().leading()) {
             agreement.tick();
             parts.members().lead(core);
@@ -86,6 +89,7 @@ final class TickWork implements RunLoop.Turn {
     @Override
     public boolean take(RawNode core) {
         leases.wakeAfterPromises(core);
+        parts.tieBreaker().follow(core);
         if (ticker.awaitsSeveral() && (core.restTicks() == 1 || isTickAwaited())) {
             ticker.awaitNext();
         }

@@ -1,5 +1,11 @@
 package io.reactorraft.internal.store;
 
+import java.util.Optional;
+import io.reactorraft.internal.directory.Origins;
+import java.util.function.Function;
+import io.reactorraft.proto.WholeVoters;
+import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.core.TieBreak;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.context.GroupLease;
@@ -38,6 +44,7 @@ public final class MemberLease implements GroupLease {
     private final Map<String, Long> reachedStoreNanos = new ConcurrentHashMap<>(); // of members, likewise
     private volatile @Nullable LocalNode<?, ?> node;
     private volatile @Nullable Renewals renewals;
+    private volatile @Nullable WholeVoters vouched;
     private volatile long electedTerm;
     private boolean hasEnded;
     private @Nullable Long handedOverNanos;
@@ -74,7 +81,7 @@ public final class MemberLease implements GroupLease {
 
     private void lead(long term) {
         Renewals before = renewals;
-        Renewals next = term == 0 || hasEnded ? null : new Renewals(store, member(), term, this::renewed);
+        Renewals next = term == 0 || hasEnded ? null : new Renewals(store, member(), term, () -> vouched, this::renewed);
         renewals = next;
         if (before != null) {
             before.end();
@@ -139,6 +146,29 @@ public final class MemberLease implements GroupLease {
         }
         String failure = store.health().failure();
         return "the leader has not renewed the group's lease in the store" + (failure.isEmpty() ? "" : ": " + failure);
+    }
+
+    @Override
+    public boolean breaksTies() {
+        return true;
+    }
+
+    /** Until the record names the follower, a crash of the leader ends the group. So the first renewal that vouches is sent at once. */
+    @Override
+    public void vouch(@Nullable WholeVoters whole) {
+        boolean isFirst = vouched == null && whole != null;
+        vouched = whole;
+        if (isFirst) {
+            context.control().post(() -> Optional.ofNullable(renewals).ifPresent(Renewals::renewSoon));
+        }
+    }
+
+    @Override
+    public Mono<TieBreak.Request> breakTie(Function<GroupRecord, Mono<TieBreak.Request>> decide) {
+        return Mono.defer(() -> hasEnded
+                        ? Mono.empty()
+                        : new TieWrite(store, Origins.of(member().applier().view().roster()), id).run(decide))
+                .subscribeOn(context.control());
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.reactorraft.internal.store;
 
+import io.reactorraft.proto.WholeVoters;
+import java.util.function.Supplier;
+import java.util.Optional;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.node.LocalNode;
@@ -36,6 +39,7 @@ final class Renewals {
     private final StoreContext context;
     private final LocalNode<?, ?> member;
     private final long term;
+    private final Supplier<@Nullable WholeVoters> vouched;
     private final Runnable renewed;
     private final ClaimWriter claims;
     private final StateSaver saver;
@@ -51,11 +55,12 @@ final class Renewals {
     private volatile @Nullable Long untilNanos;
     private volatile long untilMillis; // the monotonic clock stands still while a machine sleeps
 
-    Renewals(StoreAccess store, LocalNode<?, ?> member, long term, Runnable renewed) {
+    Renewals(StoreAccess store, LocalNode<?, ?> member, long term, Supplier<@Nullable WholeVoters> vouched, Runnable renewed) {
         this.store = store;
         this.context = store.context();
         this.member = member;
         this.term = term;
+        this.vouched = vouched;
         this.renewed = renewed;
         this.claims = new ClaimWriter(store.blobs(), member.id());
         this.saver = new StateSaver(store, member);
@@ -99,18 +104,24 @@ final class Renewals {
             return Mono.empty();
         }
         Mono<Void> tried = nextTry.asMono();
+        renewSoon();
+        return tried;
+    }
+
+    /** Renews now, or right after the write that is under way. */
+    void renewSoon() {
         isAwaited = true;
         if (rests) {
             renew();
         }
-        return tried;
     }
 
     void renew() {
         Sinks.Empty<Void> thisTry = nextTry;
         nextTry = Sinks.empty();
-        Mono<Sighting> known =
-                isCurrent ? Mono.just(written) : store.record().read().doOnNext(this::noticeLoss);
+        // This leader may have broken a tie since its last renewal.
+        boolean isKnown = isCurrent && store.record().latest().version() <= written.version();
+        Mono<Sighting> known = isKnown ? Mono.just(written) : store.record().read().doOnNext(this::noticeLoss);
         isCurrent = false;
         isAwaited = false;
         rests = false;
@@ -168,8 +179,11 @@ final class Renewals {
                 .setStateIsFinal(false);
     }
 
+    /** It asks whom to vouch for only now, after the read. If this leader breaks a tie later, only one of the two writes can succeed. */
     private GroupRecord.Builder draft(GroupRecord before) {
-        return saver.into(continued(before, term))
+        GroupRecord.Builder next = continued(before, term);
+        Optional.ofNullable(vouched.get()).ifPresent(next::setWhole);
+        return saver.into(next)
                 .setLeaseMillis((int) LeaseTimes.LEASE.toMillis())
                 .setSecret(store.secrets().after(before.getSecret()))
                 .clearAddresses()

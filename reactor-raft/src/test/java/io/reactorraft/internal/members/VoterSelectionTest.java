@@ -28,6 +28,17 @@ class VoterSelectionTest {
     }
 
     @Test
+    void twoMembersBothVoteIfBothCanBreakATie() {
+        assertThat(voters("A:ties b:ties")).isEqualTo("ab");
+        assertThat(voters("A:ties b")).isEqualTo("a");
+        assertThat(voters("A:ties b:ties:behind")).isEqualTo("a");
+        assertThat(voters("A:ties B:ties C:ties:gone")).isEqualTo("ab");
+        assertThat(voters("A:ties B:ties:leaves")).isEqualTo("a");
+        assertThat(voters("A:ties B:ties c:ties")).isEqualTo("abc");
+        assertThat(VoterSelection.voters(members("A:ties b:ties"), "a", 1)).containsExactly("a");
+    }
+
+    @Test
     void onlyALearnerThatHasCaughtUpGetsAVote() {
         assertThat(voters("A b c:behind")).isEqualTo("a");
         assertThat(voters("A b:silent c d")).isEqualTo("acd");
@@ -96,12 +107,12 @@ class VoterSelectionTest {
                         random.nextInt(3) > 0 ? Stage.STAYS : Stage.forNumber(random.nextInt(1, 3)),
                         i == 0 || random.nextBoolean()
                                 ? Health.CAUGHT_UP
-                                : List.of(Health.values()).get(random.nextInt(5))));
+                                : List.of(Health.values()).get(random.nextInt(5)), round % 2 == 0));
             }
             Set<String> chosen = VoterSelection.voters(before, "m0", 5);
             List<Candidate> after = before.stream()
                     .map(was ->
-                            new Candidate(was.id(), was.zone(), chosen.contains(was.id()), was.stage(), was.health()))
+                            new Candidate(was.id(), was.zone(), chosen.contains(was.id()), was.stage(), was.health(), was.breaksTies()))
                     .toList();
 
             assertThat(VoterSelection.voters(after, "m0", 5))
@@ -124,16 +135,19 @@ class VoterSelectionTest {
         String zone = "";
         Stage stage = Stage.STAYS;
         Health health = Health.CAUGHT_UP;
-        for (String word : List.of(words).subList(1, words.length)) {
+ boolean breaksTies = false;
+ for (String word : List.of(words).subList(1, words.length)) {
             if (word.startsWith("@")) {
                 zone = word;
-            } else if (word.equals("LEAVES") || word.equals("STOPS")) {
+            } else if (word.equals("TIES")) {
+ breaksTies = true;
+ } else if (word.equals("LEAVES") || word.equals("STOPS")) {
                 stage = Stage.valueOf(word);
             } else {
                 health = Health.valueOf(word);
             }
         }
         return new Candidate(
-                words[0].toLowerCase(Locale.ROOT), zone, Character.isUpperCase(text.charAt(0)), stage, health);
+                words[0].toLowerCase(Locale.ROOT), zone, Character.isUpperCase(text.charAt(0)), stage, health, breaksTies);
     }
 }

@@ -77,6 +77,6 @@ record Setup(
 
     /** How many of so many healthy members have to vote. */
     int votersOf(int members) {
-        return members >= maxVoters ? maxVoters : members >= 3 ? 3 : 1;
+        return members >= maxVoters ? maxVoters : members >= 3 ? 3 : hasStore ? members : 1;
     }
 }

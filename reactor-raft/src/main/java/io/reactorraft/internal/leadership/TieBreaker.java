@@ -1,0 +1,156 @@
+package io.reactorraft.internal.leadership;
+
+import io.reactorraft.core.RaftRole;
+import io.reactorraft.core.RawNode;
+import io.reactorraft.core.Status.PeerProgress;
+import io.reactorraft.core.TieBreak;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.loop.Ticker;
+import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.WholeVoters;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+
+/**
+ * Notices that the other of two voters is missing, and asks the group's store to let this node go on alone. {@link TieBreak} has the rules
+ * that make this safe. A mistake here only makes a healthy voter a learner for a moment.
+ *
+ * <p>Silence is counted in ticks, so the time in which this process stood still does not count.
+ *
+ * <p><b>Threads.</b> Loop only, but for {@link #heard} and {@link #gone}.
+ */
+public final class TieBreaker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TieBreaker.class);
+
+    /** A follower that answers heartbeats, and takes no entry for so many election timeouts, holds up every write. */
+    private static final int STUCK_TIMEOUTS = 2;
+
+    private final NodeContext node;
+    private final NodeFitness health;
+    private final int electionTicks;
+    private final AtomicBoolean isHeard = new AtomicBoolean();
+
+    private volatile String otherVoter = "";
+    private long vouchedIndex;
+    private long silentTicks;
+    private long stuckTicks;
+    private long lastMatch;
+    private long ticksUntilRetry;
+    private boolean isGone;
+    private boolean isAsking;
+
+    public TieBreaker(NodeContext node, NodeFitness health) {
+        this.node = node;
+        this.health = health;
+        this.electionTicks = Ticker.electionTicks(node.config());
+    }
+
+    /** A message came in. A request for a vote does not count, since it does not show that the two voters can work together. Any thread. */
+    public void heard(Message message) {
+        switch (message.getType()) {
+            case MSG_APPEND, MSG_HEARTBEAT, MSG_APPEND_RESPONSE, MSG_HEARTBEAT_RESPONSE, MSG_VOTE_RESPONSE -> {
+                if (message.getFrom().equals(otherVoter)) {
+                    isHeard.set(true);
+                }
+            }
+            default -> {}
+        }
+    }
+
+    /** The process of this peer is gone. Any thread. */
+    public void gone(String peerId) {
+        if (peerId.equals(otherVoter)) {
+            isHeard.set(false);
+            node.loop().post(core -> {
+                isGone |= peerId.equals(otherVoter);
+                askIfDue(core);
+            });
+        }
+    }
+
+    /** At the end of each turn. Follows the voters, and tells the lease for whom the next renewal may vouch. */
+    public void follow(RawNode core) {
+        if (!node.lease().breaksTies()) {
+            return;
+        }
+        if (!otherVoter.equals(core.tieBreak().otherVoter())) {
+            otherVoter = core.tieBreak().otherVoter();
+            silentTicks = 0;
+            stuckTicks = 0;
+            isGone = false;
+        }
+        long index = core.tieBreak().vouch();
+        if (index != vouchedIndex) {
+            vouchedIndex = index;
+            node.lease().vouch(index == 0 ? null : named(index).addIds(otherVoter).build());
+        }
+    }
+
+    private WholeVoters.Builder named(long index) {
+        return WholeVoters.newBuilder().addIds(node.settings().id()).setIndex(index);
+    }
+
+    /** A tick has passed. */
+    public void passTime(RawNode core) {
+        if (otherVoter.isEmpty()) {
+            return;
+        }
+        boolean wasHeard = isHeard.getAndSet(false);
+        isGone &= !wasHeard;
+        silentTicks = wasHeard ? 0 : silentTicks + 1;
+        ticksUntilRetry--;
+        PeerProgress other = core.progress().get(otherVoter);
+        boolean isStuck = other != null && other.match() == lastMatch && lastMatch < core.lastIndex();
+        stuckTicks = isStuck ? stuckTicks + 1 : 0;
+        lastMatch = other == null ? 0 : other.match();
+    }
+
+    /** At the awaited tick, when the messages that came meanwhile have been read. */
+    public void askIfDue(RawNode core) {
+        if (isAsking || ticksUntilRetry > 0 || !isOtherVoterMissing(core) || !health.isFitToLead()) {
+            return;
+        }
+        isAsking = true;
+        node.lease()
+                .breakTie(this::decide)
+                .singleOptional()
+                .subscribe(granted -> node.loop().post(later -> {
+                    isAsking = false;
+                    ticksUntilRetry = electionTicks / 2;
+                    granted.ifPresent(request -> goOnAlone(later, request));
+                }));
+    }
+
+    /** The leader waits half as long as the follower. So it is the leader that goes on if both live, and no election is needed. */
+    private boolean isOtherVoterMissing(RawNode core) {
+        TieBreak tie = core.tieBreak();
+        int patience = core.role() == RaftRole.LEADER ? (electionTicks + 1) / 2 : electionTicks;
+        boolean isMissing = isGone || silentTicks >= patience || stuckTicks >= (long) STUCK_TIMEOUTS * electionTicks;
+        return !tie.otherVoter().isEmpty() && !tie.isAlone() && (isMissing || tie.awaitsAnswer());
+    }
+
+    /** The other voter may have come back while the record was read. */
+    private Mono<TieBreak.Request> decide(GroupRecord record) {
+        WholeVoters whole = record.getWhole();
+        long namedAt = whole.getIdsList().contains(node.settings().id()) ? whole.getIndex() : 0;
+        return Mono.create(sink -> node.loop().post(core -> {
+            TieBreak.Request request = isOtherVoterMissing(core) ? core.tieBreak().ask(record.getTerm(), namedAt) : null;
+            follow(core); // Before the request leaves, or a renewal could name both voters again.
+            sink.success(request);
+        }));
+    }
+
+    private void goOnAlone(RawNode core, TieBreak.Request request) {
+        if (core.tieBreak().granted(request)) {
+            LOG.warn(
+                    "{} goes on without {}, the other of two voters, which {}. The store has broken the tie",
+                    node.settings().logPrefix(),
+                    otherVoter,
+                    isGone ? "refuses connections" : stuckTicks > silentTicks + electionTicks ? "takes no entries" : "did not answer");
+        }
+    }
+}
