@@ -1,8 +1,8 @@
 package io.reactorraft.core;
 
-import java.util.List;
-import io.reactorraft.quorum.Quorum;
 import io.reactorraft.proto.HardState;
+import io.reactorraft.quorum.Quorum;
+import java.util.List;
 
 /** What a node knows of itself and its group in every role: the term, its vote in that term, and the configuration (figure 2). */
 final class NodeState {

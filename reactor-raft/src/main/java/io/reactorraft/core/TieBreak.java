@@ -75,7 +75,8 @@ public final class TieBreak {
      */
     public @Nullable Request ask(long recordTerm, long namedAt) {
         boolean isNamed = namedAt > 0 && namedAt >= node.votersSince();
-        // A leader has every committed entry anyway. Had the other voter gone on alone, the record would have a higher term.
+        // A leader has every committed entry anyway. Had the other voter gone on alone, the record would have a higher
+        // term.
         boolean leadsSafely = core.role() instanceof Leader leader
                 && !otherVoter().isEmpty()
                 && (node.wasSoleVoter() || isSettled(leader));

@@ -145,6 +145,13 @@ final class TestNode {
         return out;
     }
 
+    /** Drops the entries that are applied, so that a follower that lacks them needs a snapshot. */
+    void compact() {
+        if (appliedIndex() >= log.firstIndex()) {
+            log.compact(appliedIndex(), members);
+        }
+    }
+
     boolean hasStorageWork() {
         return !appendWork.isEmpty() || !applyWork.isEmpty();
     }

@@ -1,14 +1,14 @@
 package io.reactorraft.internal.context;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-import io.reactorraft.proto.WholeVoters;
-import io.reactorraft.proto.GroupRecord;
-import io.reactorraft.core.TieBreak;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
+import io.reactorraft.core.TieBreak;
+import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
+import io.reactorraft.proto.WholeVoters;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**

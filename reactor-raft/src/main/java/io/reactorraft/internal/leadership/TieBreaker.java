@@ -86,7 +86,8 @@ public final class TieBreaker {
         long index = core.tieBreak().vouch();
         if (index != vouchedIndex) {
             vouchedIndex = index;
-            node.lease().vouch(index == 0 ? null : named(index).addIds(otherVoter).build());
+            node.lease()
+                    .vouch(index == 0 ? null : named(index).addIds(otherVoter).build());
         }
     }
 
@@ -138,7 +139,8 @@ public final class TieBreaker {
         WholeVoters whole = record.getWhole();
         long namedAt = whole.getIdsList().contains(node.settings().id()) ? whole.getIndex() : 0;
         return Mono.create(sink -> node.loop().post(core -> {
-            TieBreak.Request request = isOtherVoterMissing(core) ? core.tieBreak().ask(record.getTerm(), namedAt) : null;
+            TieBreak.Request request =
+                    isOtherVoterMissing(core) ? core.tieBreak().ask(record.getTerm(), namedAt) : null;
             follow(core); // Before the request leaves, or a renewal could name both voters again.
             sink.success(request);
         }));
@@ -150,7 +152,9 @@ public final class TieBreaker {
                     "{} goes on without {}, the other of two voters, which {}. The store has broken the tie",
                     node.settings().logPrefix(),
                     otherVoter,
-                    isGone ? "refuses connections" : stuckTicks > silentTicks + electionTicks ? "takes no entries" : "did not answer");
+                    isGone
+                            ? "refuses connections"
+                            : stuckTicks > silentTicks + electionTicks ? "takes no entries" : "did not answer");
         }
     }
 }

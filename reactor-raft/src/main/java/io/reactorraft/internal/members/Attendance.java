@@ -1,29 +1,28 @@
 package io.reactorraft.internal.members;
 
-import java.util.HashSet;
-import java.util.Set;
-import io.reactorraft.spi.PeerStatus;
-import io.reactorraft.proto.Standing;
-import io.reactorraft.internal.proposal.KnownRules;
-import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.Member;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.core.Status.ProgressState;
-import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.internal.members.VoterSelection.Candidate;
 import io.reactorraft.internal.members.VoterSelection.Health;
 import io.reactorraft.internal.peers.GoneMembers;
 import io.reactorraft.internal.peers.PeerWatch;
+import io.reactorraft.internal.proposal.KnownRules;
 import io.reactorraft.proto.Member.Stage;
+import io.reactorraft.proto.Standing;
+import io.reactorraft.spi.PeerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * How the members of a self-managing group are, as their leader sees them. Silence counts only while this leader was listening: not
@@ -103,7 +102,8 @@ final class Attendance {
                     member.tags().getOrDefault(ZONE, ""),
                     !member.learner(),
                     Objects.requireNonNull(logged.get(id)).getStage(),
-                    id.equals(selfId) ? Health.CAUGHT_UP : health(member, keepsUp), tieBreakers.contains(id)));
+                    id.equals(selfId) ? Health.CAUGHT_UP : health(member, keepsUp),
+                    tieBreakers.contains(id)));
         }
         return all;
     }

@@ -1,12 +1,12 @@
 package io.reactorraft.internal.members;
 
-import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.RaftException;
 import io.reactorraft.core.ConfStates;
 import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.core.StepOutcome;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.directory.MemberDirectory;
 import io.reactorraft.internal.directory.MemberEntries;
@@ -65,7 +65,8 @@ final class VoterReconciler implements MemberChanges {
     private boolean isUnderWay;
 
     VoterReconciler(
-            NodeContext node, MemberDirectory directory,
+            NodeContext node,
+            MemberDirectory directory,
             PeerWatch peers,
             PlannedStop plannedStop,
             LeadershipHandover handover) {
@@ -135,7 +136,8 @@ final class VoterReconciler implements MemberChanges {
     /** Answers whether there was something to do. */
     private boolean takeStep(RawNode core, Roster roster, List<Candidate> members, long nowNanos) {
         if (core.tieBreak().isAlone()) {
-            // The other voter keeps its session as a learner, and gets its vote back once it has acknowledged this change.
+            // The other voter keeps its session as a learner, and gets its vote back once it has acknowledged this
+            // change.
             String other = core.tieBreak().otherVoter();
             return propose(core, List.of(ConfStates.single(ConfChangeType.ADD_LEARNER, other)), List.of());
         }

@@ -83,7 +83,7 @@ final class VoterSelection {
                 .filter(member -> member.stage() == Stage.STAYS && member.health() != Health.GONE)
                 .toList();
         List<Candidate> ranked = rank(staying, fit);
-        if (ranked.size() == 2  && ranked.stream().allMatch(Candidate::breaksTies) && doMostAnswer(ranked)) {
+        if (ranked.size() == 2 && ranked.stream().allMatch(Candidate::breaksTies) && doMostAnswer(ranked)) {
             return ids(Stream.concat(ranked.stream(), Stream.of(leader)));
         }
         for (int seats = ranked.size() - 1 + ranked.size() % 2; seats > 0; seats -= 2) {

@@ -1,6 +1,5 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
@@ -10,6 +9,7 @@ import io.reactorraft.internal.leadership.LeaderWork;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.leadership.NodeFitness;
+import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.leadership.TransferRequests;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
@@ -41,7 +41,7 @@ record NodeComponents<C, R>(
         CommitStreams streams,
         NodeFitness health,
         TieBreaker tieBreaker,
- LeadershipHandover handover,
+        LeadershipHandover handover,
         TransferRequests transfer,
         NodeStatus status,
         PeerWatch peers,
@@ -79,7 +79,10 @@ record NodeComponents<C, R>(
                 snapshots,
                 reads,
                 reader,
-                streams, health, new TieBreaker(node, health), handover,
+                streams,
+                health,
+                new TieBreaker(node, health),
+                handover,
                 new TransferRequests(node, directory, leadership, handover, leaderWork),
                 status,
                 peers,

@@ -1,9 +1,9 @@
 package io.reactorraft.internal.node;
 
-import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.Successors;
+import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.peers.PeerWatch;
 import io.reactorraft.internal.snapshot.SnapshotTransfers;
 import io.reactorraft.proto.Member;

@@ -1,23 +1,23 @@
 package io.reactorraft.internal.store;
 
-import java.util.Optional;
-import io.reactorraft.internal.directory.Origins;
-import java.util.function.Function;
-import io.reactorraft.proto.WholeVoters;
-import io.reactorraft.proto.GroupRecord;
-import io.reactorraft.core.TieBreak;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
+import io.reactorraft.core.TieBreak;
 import io.reactorraft.internal.context.GroupLease;
+import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
+import io.reactorraft.proto.WholeVoters;
 import io.reactorraft.spi.GroupStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +81,8 @@ public final class MemberLease implements GroupLease {
 
     private void lead(long term) {
         Renewals before = renewals;
-        Renewals next = term == 0 || hasEnded ? null : new Renewals(store, member(), term, () -> vouched, this::renewed);
+        Renewals next =
+                term == 0 || hasEnded ? null : new Renewals(store, member(), term, () -> vouched, this::renewed);
         renewals = next;
         if (before != null) {
             before.end();
@@ -167,7 +168,11 @@ public final class MemberLease implements GroupLease {
     public Mono<TieBreak.Request> breakTie(Function<GroupRecord, Mono<TieBreak.Request>> decide) {
         return Mono.defer(() -> hasEnded
                         ? Mono.empty()
-                        : new TieWrite(store, Origins.of(member().applier().view().roster()), id).run(decide))
+                        : new TieWrite(
+                                        store,
+                                        Origins.of(member().applier().view().roster()),
+                                        id)
+                                .run(decide))
                 .subscribeOn(context.control());
     }
 

@@ -1,18 +1,18 @@
 package io.reactorraft.internal.store;
 
-import io.reactorraft.proto.WholeVoters;
-import java.util.function.Supplier;
-import java.util.Optional;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseReport;
+import io.reactorraft.proto.WholeVoters;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -55,7 +55,12 @@ final class Renewals {
     private volatile @Nullable Long untilNanos;
     private volatile long untilMillis; // the monotonic clock stands still while a machine sleeps
 
-    Renewals(StoreAccess store, LocalNode<?, ?> member, long term, Supplier<@Nullable WholeVoters> vouched, Runnable renewed) {
+    Renewals(
+            StoreAccess store,
+            LocalNode<?, ?> member,
+            long term,
+            Supplier<@Nullable WholeVoters> vouched,
+            Runnable renewed) {
         this.store = store;
         this.context = store.context();
         this.member = member;
@@ -121,7 +126,8 @@ final class Renewals {
         nextTry = Sinks.empty();
         // This leader may have broken a tie since its last renewal.
         boolean isKnown = isCurrent && store.record().latest().version() <= written.version();
-        Mono<Sighting> known = isKnown ? Mono.just(written) : store.record().read().doOnNext(this::noticeLoss);
+        Mono<Sighting> known =
+                isKnown ? Mono.just(written) : store.record().read().doOnNext(this::noticeLoss);
         isCurrent = false;
         isAwaited = false;
         rests = false;

@@ -107,12 +107,18 @@ class VoterSelectionTest {
                         random.nextInt(3) > 0 ? Stage.STAYS : Stage.forNumber(random.nextInt(1, 3)),
                         i == 0 || random.nextBoolean()
                                 ? Health.CAUGHT_UP
-                                : List.of(Health.values()).get(random.nextInt(5)), round % 2 == 0));
+                                : List.of(Health.values()).get(random.nextInt(5)),
+                        round % 2 == 0));
             }
             Set<String> chosen = VoterSelection.voters(before, "m0", 5);
             List<Candidate> after = before.stream()
-                    .map(was ->
-                            new Candidate(was.id(), was.zone(), chosen.contains(was.id()), was.stage(), was.health(), was.breaksTies()))
+                    .map(was -> new Candidate(
+                            was.id(),
+                            was.zone(),
+                            chosen.contains(was.id()),
+                            was.stage(),
+                            was.health(),
+                            was.breaksTies()))
                     .toList();
 
             assertThat(VoterSelection.voters(after, "m0", 5))
@@ -135,19 +141,24 @@ class VoterSelectionTest {
         String zone = "";
         Stage stage = Stage.STAYS;
         Health health = Health.CAUGHT_UP;
- boolean breaksTies = false;
- for (String word : List.of(words).subList(1, words.length)) {
+        boolean breaksTies = false;
+        for (String word : List.of(words).subList(1, words.length)) {
             if (word.startsWith("@")) {
                 zone = word;
             } else if (word.equals("TIES")) {
- breaksTies = true;
- } else if (word.equals("LEAVES") || word.equals("STOPS")) {
+                breaksTies = true;
+            } else if (word.equals("LEAVES") || word.equals("STOPS")) {
                 stage = Stage.valueOf(word);
             } else {
                 health = Health.valueOf(word);
             }
         }
         return new Candidate(
-                words[0].toLowerCase(Locale.ROOT), zone, Character.isUpperCase(text.charAt(0)), stage, health, breaksTies);
+                words[0].toLowerCase(Locale.ROOT),
+                zone,
+                Character.isUpperCase(text.charAt(0)),
+                stage,
+                health,
+                breaksTies);
     }
 }

@@ -52,6 +52,9 @@ final class BugTrial {
             boolean isOfRuntime = sources.hasBrokenRuntime() || simulationOf(id).equals(BugResult.DISK);
             if (!isOfRuntime) {
                 unitTests(core, patience, findings);
+            }
+            // Only the core's own tests have a record that breaks a tie.
+            if (!isOfRuntime && !id.startsWith("G")) {
                 scripts(sources, patience, findings);
                 simulation(core, patience, findings);
             }

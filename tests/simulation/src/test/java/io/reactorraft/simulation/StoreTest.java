@@ -22,14 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("campaign")
 class StoreTest {
 
-    /** So many seeds play each scenario once. */
-    private static final int ONE_ROUND = 64;
-
     private final StringWriter out = new StringWriter();
 
     @Test
     void nothingIsViolatedAndAllIsReached() {
-        int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(300, ONE_ROUND);
+        int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(300, StoreRun.seedsOfOneRound());
 
         assertThat(run("deployment", "--store", "--seeds", "1.." + seeds))
                 .as("%s", out)

@@ -13,11 +13,13 @@ import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.VirtualCoordination;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
+import io.reactorraft.testkit.InMemoryDisk;
 import io.reactorraft.testkit.InMemoryLogStore;
 import io.reactorraft.testkit.SimulatedProcess;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -39,6 +41,7 @@ final class Instance {
     private final Client client;
     private @Nullable GroupBegan group;
     private @Nullable LogStore log;
+    private @Nullable InMemoryDisk disk;
     private String servedGroup = "";
     private long term;
     private long wakesNanos = Long.MIN_VALUE / 2;
@@ -92,7 +95,8 @@ final class Instance {
     }
 
     private LogStore newLog() {
-        log = new InMemoryLogStore(process.newDisk());
+        disk = process.newDisk();
+        log = new InMemoryLogStore(disk);
         return log;
     }
 
@@ -204,6 +208,11 @@ final class Instance {
             servedGroup = VirtualInstance.groupOf(log);
         }
         return servedGroup;
+    }
+
+    /** The disk of its latest membership. */
+    InMemoryDisk disk() {
+        return Objects.requireNonNull(disk);
     }
 
     /** Where the log of its latest membership begins. */

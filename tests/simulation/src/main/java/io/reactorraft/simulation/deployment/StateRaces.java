@@ -46,11 +46,11 @@ final class StateRaces {
         return isSlow;
     }
 
-    /** A rollout stops the survivor while it waits for the lease of the dead voter. */
+    /** A rollout stops the survivor while it waits for the lease of the dead voters. */
     static boolean survivorIsStopped(StoreScene scene) {
         Line kept = scene.write();
         scene.stage.pass(500);
-        scene.lose(List.of(scene.leader()));
+        scene.loseAllButAFollower();
         scene.stage.pass(scene.world.between(0, 27_000));
         scene.stopAll();
         scene.recoverWith(kept);

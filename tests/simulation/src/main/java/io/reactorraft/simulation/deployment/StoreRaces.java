@@ -17,12 +17,11 @@ final class StoreRaces {
     private StoreRaces() {}
 
     static boolean survivorHangs(StoreScene scene) {
-        Instance voter = scene.leader();
-        Instance survivor = scene.allBut(voter).get(0);
+        Instance survivor = scene.allBut(scene.leader()).get(0);
         Sinks.Empty<Void> returns = Sinks.empty();
         survivor.managed().onMembershipEnd(returns::asMono);
         scene.stage.pass(1_500);
-        scene.lose(List.of(voter));
+        scene.loseAllButAFollower();
         scene.controller.start();
         scene.expectTakeover(TAKEOVER_MILLIS + YIELD_MILLIS);
         boolean hangs = returns.currentSubscriberCount() > 0;

@@ -21,7 +21,10 @@ public final class StoreRun {
             new Scenario(Reached.ORDERLY_RESTART, ANY_SIZE, true, StoreTimes::orderlyRestart),
             new Scenario(Reached.LEADER_STOPS_FIRST, 2, true, StoreTimes::leaderStopsFirst),
             new Scenario(Reached.LEADER_OF_THREE_KILLED, 3, true, StoreTimes::leaderIsKilled),
-            new Scenario(Reached.VOTER_OF_TWO_DIES, 2, true, StoreTimes::voterOfTwoDies),
+            new Scenario(Reached.MAJORITY_DIES, 3, true, StoreTimes::majorityDies),
+            new Scenario(Reached.ONE_OF_TWO_DIES, 2, true, TwoVoters::eitherDies),
+            new Scenario(Reached.ONE_FAULT_OF_TWO_AT_A_TIME, 2, false, TwoVoters::oneFaultAtATime),
+            new Scenario(Reached.FOLLOWER_OF_TWO_TAKES_NO_ENTRIES, 2, false, TwoVoters::followerTakesNoEntries),
             new Scenario(Reached.ALL_DIE, ANY_SIZE, true, StoreTimes::allDie),
             new Scenario(Reached.ALL_DIED_LONG_AGO, ANY_SIZE, true, StoreTimes::allDiedLongAgo),
             new Scenario(Reached.MEMBERS_GET_THE_STORE_LAST, ANY_SIZE, false, StoreRaces::membersGetTheStoreLast),
@@ -29,8 +32,8 @@ public final class StoreRun {
             new Scenario(Reached.LONG_OUTAGE, ANY_SIZE, true, StoreTimes::longOutage),
             new Scenario(Reached.STUCK_NEWCOMERS, ANY_SIZE, true, StoreTimes::stuckNewcomers),
             new Scenario(Reached.IDLE_GROUP, 7, true, StoreTimes::idle),
-            new Scenario(Reached.SURVIVOR_HANGS, 2, false, StoreRaces::survivorHangs),
-            new Scenario(Reached.VOTER_OF_TWO_LACKS_THE_STORE, 2, false, StoreRaces::leaderAloneLacksTheStore),
+            new Scenario(Reached.SURVIVOR_HANGS, 3, false, StoreRaces::survivorHangs),
+            new Scenario(Reached.LEADER_OF_TWO_LACKS_THE_STORE, 2, false, StoreRaces::leaderAloneLacksTheStore),
             new Scenario(Reached.LEADER_OF_FOUR_LACKS_THE_STORE, 4, false, StoreRaces::leaderAloneLacksTheStore),
             new Scenario(
                     Reached.TAKEOVER_RACES_THE_FIRST_RENEWAL,
@@ -46,7 +49,7 @@ public final class StoreRun {
             new Scenario(Reached.DEPOSED_LEADER_REACHES_THE_STORE, 3, false, StoreRaces::deposedLeaderRenews),
             new Scenario(Reached.SURVIVOR_LAGS, 2, false, StateRaces::survivorLags),
             new Scenario(Reached.SURVIVORS_DIFFER, 4, false, StateRaces::survivorsDiffer),
-            new Scenario(Reached.SURVIVOR_STOPPED, 2, false, StateRaces::survivorIsStopped),
+            new Scenario(Reached.SURVIVOR_STOPPED, 3, false, StateRaces::survivorIsStopped),
             new Scenario(Reached.MAP_OUTLASTS_A_CRASH, ANY_SIZE, false, StateRaces::mapOutlastsACrash),
             new Scenario(Reached.FOUNDER_DIES, ANY_SIZE, false, StateRaces::founderDies),
             new Scenario(Reached.TAKEOVER_NOT_ANSWERED, ANY_SIZE, false, StateRaces::takeoverIsNotAnswered),
@@ -62,6 +65,11 @@ public final class StoreRun {
     private record Scenario(Reached subject, int instances, boolean isTimed, Predicate<StoreScene> play) {}
 
     private StoreRun() {}
+
+    /** So many seeds play each scenario once. */
+    public static int seedsOfOneRound() {
+        return 2 * SCENARIOS.size();
+    }
 
     /** Runs the seed on the caller's thread. {@code story} is told every step; null: nobody is. */
     public static DeploymentRun.Result run(long seed, @Nullable Consumer<String> story) {

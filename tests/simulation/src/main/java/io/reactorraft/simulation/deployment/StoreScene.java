@@ -194,6 +194,11 @@ final class StoreScene {
         }
     }
 
+    /** All instances but one follower end, so that this follower cannot go on with the group. */
+    void loseAllButAFollower() {
+        lose(allBut(allBut(leader()).get(0)));
+    }
+
     /** Planned stops of all instances, at the same moment or one after another. */
     void stopAll() {
         long longestGap = world.oneOf(List.of(0L, 0L, 20L, 500L, 4_000L));

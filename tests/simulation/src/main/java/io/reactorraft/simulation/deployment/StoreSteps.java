@@ -12,12 +12,23 @@ final class StoreSteps {
             case 0 -> scene.keepGroup("all stops were planned", scene.controller::rollAll);
             case 1 -> scene.keepGroup("all stops were planned", () -> scene.controller.scaleTo(anySize(scene)));
             case 2, 3 -> scene.keepWrites(() -> replaceAll(scene));
-            case 4 -> scene.keepGroup("a majority of the voters has stayed", scene.faults::loseMinority);
+            case 4 -> loseMinority(scene);
             case 5 -> scene.keepGroup("only the store had faults", () -> troubleTheStore(scene));
             case 6 -> suffer(scene, scene.faults::loseMajority);
             case 7 -> suffer(scene, scene.faults::deleteEverything);
             case 8 -> suffer(scene, scene.faults::longPartition);
             default -> suffer(scene, () -> mix(scene));
+        }
+    }
+
+    /** One of two counts as a minority, since the store breaks the tie. */
+    private static void loseMinority(StoreScene scene) {
+        List<Instance> running = scene.stage.running();
+        if (running.size() == 2) {
+            TwoVoters.awaitBothNamed(scene);
+            scene.keepGroup("one of two voters has stayed", () -> scene.faults.crash(scene.stage.some(running, 1)));
+        } else {
+            scene.keepGroup("a majority of the voters has stayed", scene.faults::loseMinority);
         }
     }
 

@@ -50,14 +50,14 @@ final class StoreTimes {
     }
 
     /** A newcomer must neither beat the survivor, nor wait for it for ever. */
-    static boolean voterOfTwoDies(StoreScene scene) {
+    static boolean majorityDies(StoreScene scene) {
         Line kept = scene.write();
         scene.stage.pass(500);
-        scene.lose(List.of(scene.leader()));
+        scene.loseAllButAFollower();
         if (scene.world.percent(70)) {
             scene.controller.start();
         }
-        scene.expectFiring("the voter's death", 30_000);
+        scene.expectFiring("the death of a majority", 30_000);
         scene.recoverWith(kept);
         return true;
     }
