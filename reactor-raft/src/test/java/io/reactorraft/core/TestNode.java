@@ -200,7 +200,9 @@ final class TestNode {
         if (work == null) {
             return;
         }
-        apply(work.entries().isEmpty() ? log.read(work.first(), work.last() + 1, 0) : work.entries());
+        if (work.last() > raw.restoredIndex()) { // Otherwise a snapshot has overtaken it.
+ apply(work.entries().isEmpty() ? log.read(work.first(), work.last() + 1, 0) : work.entries());
+}
         if (raw.applied(work.last()) != StepOutcome.TAKEN) {
             throw new AssertionError(id + " does not know that it has handed out " + work);
         }
