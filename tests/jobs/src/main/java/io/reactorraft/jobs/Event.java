@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What happens to the replicas of an application. With ShedLock, the leader or voter is the instance that ran the job last. */
+/** What happens to the replicas of an application. With ShedLock, the leader is the instance that ran the job last. */
 enum Event {
     FIRST_START(0),
     FOLLOWER_STUCK(3),
@@ -13,10 +13,13 @@ enum Event {
     LEADER_KILLED(3),
     LEADER_KILLED_IN_RUN(3),
     ALL_STOPPED(2),
-    VOTER_KILLED(2),
-    VOTER_VANISHED(2),
+    LEADER_OF_TWO_KILLED(2),
+    LEADER_OF_TWO_VANISHED(2),
+    FOLLOWER_OF_TWO_KILLED(2),
+    FOLLOWER_OF_TWO_VANISHED(2),
     ALL_KILLED(2),
     ALL_VANISHED(2),
+    ONLY_INSTANCE_CRASHED_A_MINUTE_AGO(1),
     DATABASE_AWAY(3);
 
     /** Twice the lease, and more. */
@@ -56,8 +59,10 @@ enum Event {
             case FIRST_START -> start(replicas);
             case FOLLOWER_STUCK -> freezeFollower(replicas);
             case POOLS_EXHAUSTED -> exhaustPools(replicas);
-            case LEADER_KILLED, VOTER_KILLED -> hitLeader(replicas, replicas::kill);
-            case LEADER_VANISHED, VOTER_VANISHED -> hitLeader(replicas, replicas::freeze);
+            case LEADER_KILLED, LEADER_OF_TWO_KILLED -> hitLeader(replicas, replicas::kill);
+            case LEADER_VANISHED, LEADER_OF_TWO_VANISHED -> hitLeader(replicas, replicas::freeze);
+            case FOLLOWER_OF_TWO_KILLED -> hitFollower(replicas, replicas::kill);
+            case FOLLOWER_OF_TWO_VANISHED -> hitFollower(replicas, replicas::freeze);
             case LEADER_KILLED_IN_RUN -> killInRun(replicas);
             case ALL_STOPPED -> {
                 betweenRuns(replicas);
@@ -66,6 +71,10 @@ enum Event {
             }
             case ALL_KILLED -> replaceAll(replicas, replicas::kill);
             case ALL_VANISHED -> replaceAll(replicas, replicas::freeze);
+            case ONLY_INSTANCE_CRASHED_A_MINUTE_AGO -> {
+                Instance.passUntil(hitLeader(replicas, replicas::kill) + Duration.ofMinutes(1).toMillis());
+                yield start(replicas);
+            }
             case DATABASE_AWAY -> restartDatabase(replicas);
         };
     }
@@ -77,8 +86,7 @@ enum Event {
     }
 
     private static long freezeFollower(Replicas replicas) {
-        Instance leader = betweenRuns(replicas);
-        replicas.freeze(replicas.find("a follower", each -> !each.equals(leader)));
+        hitFollower(replicas, replicas::freeze);
         return endureTrouble();
     }
 
@@ -102,6 +110,10 @@ enum Event {
         long moment = System.currentTimeMillis();
         hit.accept(leader);
         return moment;
+    }
+
+    private static long hitFollower(Replicas replicas, Consumer<Instance> hit) {
+        return hitLeader(replicas, leader -> hit.accept(replicas.find("a follower", each -> !each.equals(leader))));
     }
 
     private static long killInRun(Replicas replicas) {

@@ -76,7 +76,9 @@ final class Replicas implements AutoCloseable {
             running.remove(size).stop();
         }
         running.forEach(each -> each.awaitYes(Application.READY));
-        String members = Math.min(5, size - 1 + size % 2) + " of " + size;
+        // Release 0.5 gives the second of two members no vote.
+        int voters = size == 2 && build.equals(Form.TODAY) ? 2 : Math.min(5, size - 1 + size % 2);
+        String members = voters + " of " + size;
         Instance.await(
                 members + " members with a vote, in " + directory,
                 () -> !setup.hasGroup() || askAll(RaftReplica.MEMBERS).stream().allMatch(members::equals));

@@ -18,14 +18,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 @FullCampaign
 class DatabaseEventsTest {
     private static final Set<Event> OWNER_LIVES =
-            Set.of(Event.FOLLOWER_STUCK, Event.POOLS_EXHAUSTED, Event.ALL_STOPPED, Event.DATABASE_AWAY);
+            Set.of(Event.FOLLOWER_STUCK, Event.FOLLOWER_OF_TWO_KILLED, Event.FOLLOWER_OF_TWO_VANISHED, Event.POOLS_EXHAUSTED, Event.ALL_STOPPED, Event.DATABASE_AWAY);
 
     @TempDir
     Path directory;
 
     @Test
-    void jobsOutlastTheVoterAllInstancesAndTheLeader() {
-        goThrough(Setup.POSTGRES_JDBC, Event.VOTER_KILLED, Event.ALL_STOPPED, Event.LEADER_KILLED);
+    void jobsOutlastTheLeaderOfTwoAllInstancesAndTheLeaderOfThree() {
+        goThrough(Setup.POSTGRES_JDBC, Event.LEADER_OF_TWO_KILLED, Event.ALL_STOPPED, Event.LEADER_KILLED);
     }
 
     @ParameterizedTest
@@ -98,8 +98,7 @@ class DatabaseEventsTest {
     private static Optional<GroupBegan.Origin> nextOrigin(Event event) {
         return switch (event) {
             case ALL_STOPPED -> Optional.of(GroupBegan.Origin.SAVED);
-            case VOTER_KILLED, VOTER_VANISHED -> Optional.of(GroupBegan.Origin.SURVIVOR);
-            case ALL_KILLED, ALL_VANISHED -> Optional.of(GroupBegan.Origin.SAVED_EARLIER);
+            case ALL_KILLED, ALL_VANISHED, ONLY_INSTANCE_CRASHED_A_MINUTE_AGO -> Optional.of(GroupBegan.Origin.SAVED_EARLIER);
             default -> Optional.empty();
         };
     }

@@ -25,7 +25,7 @@ class FewReplicasTest {
 
             // The record has never named the first silent pod, but it names this one.
             String note = replicas.ask(RaftReplica.WRITE);
-            replicas.freeze(replicas.find("the learner", each -> !leads(each)));
+            replicas.freeze(replicas.find("the follower", each -> !leads(each)));
             replicas.stopAll();
             replicas.scaleTo(2);
             replicas.awaitRuns(2);
@@ -37,15 +37,15 @@ class FewReplicasTest {
 
     /** The job has no {@code repeats}. */
     @Test
-    void theNightlyJobRunsOnceThoughTheVoterOfTwoCrashesJustBefore() {
+    void theNightlyJobRunsOnceThoughTheLeaderOfTwoCrashesJustBefore() {
         try (Replicas replicas = new Replicas(Setup.POSTGRES_JDBC, directory, Java.quick())) {
             Instant due = Instant.now().plusSeconds(50).truncatedTo(ChronoUnit.SECONDS);
             replicas.fireDailyAt(due);
             replicas.scaleTo(2);
-            Instance voter = replicas.find("the voter", FewReplicasTest::leads);
-            voter.awaitYes(RaftReplica.OWNED);
+            Instance leader = replicas.find("the leader", FewReplicasTest::leads);
+            leader.awaitYes(RaftReplica.OWNED);
             Instance.passUntil(due.minusSeconds(8).toEpochMilli());
-            replicas.kill(voter);
+            replicas.kill(leader);
             assertThat(Instant.now()).as("the time of the crash").isBefore(due);
 
             replicas.awaitRuns(1);
