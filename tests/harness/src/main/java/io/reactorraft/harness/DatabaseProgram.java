@@ -23,6 +23,11 @@ interface DatabaseProgram {
 
     ProcessBuilder serve(Path folder, int port);
 
+    /** Lets the address's network in, and gives the command that serves there. */
+    default ProcessBuilder serveAt(String address, Path folder, int port) throws IOException {
+        throw new UnsupportedOperationException(scheme() + " serves only on the loopback address");
+    }
+
     String readyMessage();
 
     /** The signal that stops the server without waiting for its clients. */

@@ -8,8 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,8 @@ public final class DatabaseServer implements AutoCloseable {
     private final int port;
     private final Thread atExit = new Thread(this::stop);
     private volatile @Nullable Process process;
+    private String host = "127.0.0.1";
+    private @Nullable UnaryOperator<List<String>> inNamespace;
 
     private DatabaseServer(DatabaseProgram program, Path folder) {
         this.program = program;
@@ -62,7 +66,7 @@ public final class DatabaseServer implements AutoCloseable {
     }
 
     private String location() {
-        return program.scheme() + "://127.0.0.1:" + port + "/" + program.database();
+        return program.scheme() + "://" + host + ":" + port + "/" + program.database();
     }
 
     /** An administrator. */
@@ -94,7 +98,7 @@ public final class DatabaseServer implements AutoCloseable {
             return;
         }
         unchecked(() -> {
-            Process started = launch(program.serve(folder, port));
+            Process started = launch(serving());
             process = started;
             long began = System.nanoTime();
             while (!log().contains(program.readyMessage())) {
@@ -104,6 +108,22 @@ public final class DatabaseServer implements AutoCloseable {
                 }
             }
         });
+    }
+
+    /** Restarts PostgreSQL in a namespace. From then on the URLs have its address there, which only the other namespaces reach. */
+    public void moveTo(Namespaces machines, String name) {
+        stop();
+        host = machines.address(name);
+        inNamespace = command -> machines.in(name, command);
+        start();
+    }
+
+    private ProcessBuilder serving() throws IOException {
+        if (inNamespace == null) {
+            return program.serve(folder, port);
+        }
+        ProcessBuilder serving = program.serveAt(host, folder, port);
+        return serving.command(inNamespace.apply(serving.command()));
     }
 
     /** Ends all connections, and waits until the server has stopped. */

@@ -71,12 +71,22 @@ final class PostgresProgram implements DatabaseProgram {
 
     @Override
     public ProcessBuilder serve(Path folder, int port) {
+        return listening("127.0.0.1", folder, port);
+    }
+
+    @Override
+    public ProcessBuilder serveAt(String address, Path folder, int port) throws IOException {
+        Files.writeString(folder.resolve("data/pg_hba.conf"), "host all all samenet scram-sha-256\n");
+        return listening(address, folder, port);
+    }
+
+    private ProcessBuilder listening(String address, Path folder, int port) {
         return command(
                 "postgres",
                 "-D",
                 folder + "/data",
                 "-h",
-                "127.0.0.1",
+                address,
                 "--port=" + port,
                 "--unix_socket_directories=",
                 "--jit=off");

@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.FullCampaign;
+import io.reactorraft.harness.Namespaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

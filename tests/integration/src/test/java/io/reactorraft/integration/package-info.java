@@ -8,7 +8,7 @@
  *   released versions     Released, ReleasedBuild, RecordedCluster, MemberState, ZippedFolder
  *   nodes in this JVM     Trio, RealNodes, Sum, CutLog, Leftovers
  *   embedding programs    GroupsProcess, GroupsMember, GroupsReport, LeaseMember
- *   deployments           FakeKubernetes, Namespaces
+ *   deployments           FakeKubernetes
  *   all tests             TooSlow, Folders
  * </pre>
  *

@@ -1,4 +1,4 @@
-package io.reactorraft.integration;
+package io.reactorraft.harness;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -7,18 +7,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Network namespaces in place of machines, each with an address of its own, joined by a bridge in one more. They reach each other
  * and nothing else. Needs root, and {@code ip}; where one is missing, the test is skipped.
  */
-final class Namespaces implements AutoCloseable {
+public final class Namespaces implements AutoCloseable {
+
+    private static final String NOWHERE = "02:00:00:00:00:99";
 
     private final String prefix = "rr" + ProcessHandle.current().pid() + "-";
     private final List<String> made = new ArrayList<>();
+    private final Map<String, String> addresses;
 
     /** A namespace for each name, with its address in a network of 24 bits. */
-    Namespaces(Map<String, String> addresses) {
+    public Namespaces(Map<String, String> addresses) {
+        this.addresses = Map.copyOf(addresses);
         try {
             add("hub");
             ip("-n", prefix + "hub", "link", "add", "br0", "type", "bridge");
@@ -45,10 +50,24 @@ final class Namespaces implements AutoCloseable {
     }
 
     /** The command as it is run there; its process is that of the command. */
-    List<String> in(String name, List<String> command) {
+    public List<String> in(String name, List<String> command) {
         List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", prefix + name));
         all.addAll(command);
         return all;
+    }
+
+    public String address(String name) {
+        return Objects.requireNonNull(addresses.get(name), name);
+    }
+
+    /** Nothing that one sends arrives at the other. The sender gets a wrong hardware address, so nobody is told, as with a broken wire. */
+    public void cut(String from, String to) {
+        ip("-n", prefix + from, "neigh", "replace", address(to), "lladdr", NOWHERE, "dev", "eth0", "nud", "permanent");
+    }
+
+    /** Undoes {@link #cut}. */
+    public void mend(String from, String to) {
+        ip("-n", prefix + from, "neigh", "del", address(to), "dev", "eth0");
     }
 
     private static void ip(String... arguments) {
