@@ -4,12 +4,14 @@ import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactories;
 import io.r2dbc.spi.ConnectionFactoryOptions;
 import io.reactorraft.harness.DatabaseServer;
+import io.reactorraft.harness.Namespaces;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -38,6 +40,20 @@ final class Database implements AutoCloseable {
                 prefix + "url=" + (isMariadb ? server.r2dbcUrl() : server.jdbcUrl()),
                 prefix + "username=" + server.user(),
                 prefix + "password=" + server.password());
+    }
+
+    /** From now on only processes in the namespaces reach the server. */
+    void moveTo(Namespaces machines, String name) {
+        server.moveTo(machines, name);
+    }
+
+    /** The pieces of claims that are not the first of their base. */
+    long furtherPiecesOfClaims() {
+        String sql =
+                "SELECT COUNT(*) AS Value FROM reactor_raft WHERE record_name LIKE 'claims-%' AND record_name NOT LIKE '%-0'";
+        return isMariadb
+                ? onMariadb(connection -> numbers(connection, sql).single())
+                : Objects.requireNonNull(postgres().queryForObject(sql, Long.class));
     }
 
     void stop() {
@@ -73,7 +89,11 @@ final class Database implements AutoCloseable {
     }
 
     private void onPostgres(String sql) {
-        new JdbcTemplate(new DriverManagerDataSource(server.jdbcUrl(), server.user(), server.password())).execute(sql);
+        postgres().execute(sql);
+    }
+
+    private JdbcTemplate postgres() {
+        return new JdbcTemplate(new DriverManagerDataSource(server.jdbcUrl(), server.user(), server.password()));
     }
 
     private long onMariadb(Function<Connection, Mono<Long>> work) {

@@ -72,7 +72,8 @@ enum Event {
             case ALL_KILLED -> replaceAll(replicas, replicas::kill);
             case ALL_VANISHED -> replaceAll(replicas, replicas::freeze);
             case ONLY_INSTANCE_CRASHED_A_MINUTE_AGO -> {
-                Instance.passUntil(hitLeader(replicas, replicas::kill) + Duration.ofMinutes(1).toMillis());
+                Instance.passUntil(hitLeader(replicas, replicas::kill)
+                        + Duration.ofMinutes(1).toMillis());
                 yield start(replicas);
             }
             case DATABASE_AWAY -> restartDatabase(replicas);

@@ -11,6 +11,7 @@ import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.CurrentFiring;
+import io.reactorraft.spring.boot.RaftJobs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -21,14 +22,17 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** A process with one job, whose group meets in the database. */
+/** A process with one job or more, whose group meets in the database. */
 @Configuration(proxyBeanMethods = false)
-@Import({Application.class, Workload.class, RaftReplica.Job.class, RaftReplica.StuckStart.class})
+@Import({Application.class, Workload.class, Clients.class, RaftReplica.Job.class, RaftReplica.StuckStart.class})
 class RaftReplica {
     /** The property with which the start never ends, and the line that the log then has. */
     static final String STUCK = "stuck";
 
-    /** Questions. */
+    /** The property with the ids of further jobs. */
+    static final String FURTHER_JOBS = "further-jobs";
+
+    /** Questions. {@link #COUNTS} may be followed by a space and the id of a job. */
     static final String GROUP = "group";
 
     static final String ORIGIN = "origin";
@@ -51,7 +55,7 @@ class RaftReplica {
             this.workload = workload;
         }
 
-        @LeaderOnly(jobId = "job")
+        @LeaderOnly(jobId = Run.JOB)
         @Scheduled(cron = "${cron}", zone = "UTC")
         void run() {
             Firing firing = CurrentFiring.get().orElseThrow();
@@ -69,7 +73,19 @@ class RaftReplica {
 
     public static void main(String[] arguments) {
         ApplicationContext context = SpringApplication.run(RaftReplica.class, arguments);
+        scheduleFurtherJobs(context);
         Application.answer(context, question -> answer(context, question).toString());
+    }
+
+    private static void scheduleFurtherJobs(ApplicationContext context) {
+        String cron = context.getEnvironment().getRequiredProperty("cron");
+        for (String id : context.getEnvironment().getRequiredProperty(FURTHER_JOBS, String[].class)) {
+            context.getBean(RaftJobs.class).schedule(id, cron, () -> {
+                Firing firing = CurrentFiring.get().orElseThrow();
+                new Run(firing.scheduledTime().toEpochMilli(), System.currentTimeMillis(), firing.fencingToken())
+                        .write(id);
+            });
+        }
     }
 
     private static Object answer(ApplicationContext context, String question) {
@@ -77,19 +93,29 @@ class RaftReplica {
         SelfManagedGroup group = node.selfManaged().orElseThrow();
         SharedMap<Long> map = context.getBean(Coordination.class).map("notes", Codec.int64());
         long now = System.currentTimeMillis();
-        return switch (question) {
+        String[] words = question.split(" ", 2);
+        return switch (words[0]) {
             case GROUP -> Objects.requireNonNull(group.status().group()).id();
             case ORIGIN -> Objects.requireNonNull(group.status().group()).origin();
             case MEMBERS -> members(node);
             case LEADS -> node.status().leadership().leading();
             case OWNED -> jobs(context).stream().anyMatch(job -> job.owner() != null);
-            case COUNTS -> Outcome.Counts.of(jobs(context).get(0).counts()).text();
+            case COUNTS -> counts(context, words.length > 1 ? words[1] : Run.JOB);
+            case Clients.QUESTION -> context.getBean(Clients.class).obey(words[1]);
             case WRITE -> Application.insist(map.put(KEY, now).thenReturn(now));
             case READ -> Application.insist(map.get(KEY).map(Entry::value).defaultIfEmpty(0L));
             case SAVED_AT ->
                 group.store().map(StoreStatus::savedAt).orElse(Instant.EPOCH).toEpochMilli();
             default -> context.getBean(Workload.class).obey(question);
         };
+    }
+
+    private static String counts(ApplicationContext context, String id) {
+        JobStatus job = jobs(context).stream()
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+        return Outcome.Counts.of(job.counts()).text();
     }
 
     /** The voters and all members, as in "1 of 2". */

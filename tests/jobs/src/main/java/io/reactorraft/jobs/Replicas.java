@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** The processes of one application, and their database server. For one thread. */
 final class Replicas implements AutoCloseable {
@@ -22,6 +23,7 @@ final class Replicas implements AutoCloseable {
     private final List<Instance> frozen = new ArrayList<>();
     private String cron = Run.CRON;
     private Path build = Form.TODAY;
+    private List<String> furtherJobs = List.of();
 
     Replicas(Setup setup, Path directory, Java java) {
         this.setup = setup;
@@ -39,6 +41,11 @@ final class Replicas implements AutoCloseable {
         cron = DateTimeFormatter.ofPattern("s m H * * *", Locale.ROOT).format(time.atOffset(ZoneOffset.UTC));
     }
 
+    /** Instances that start from now on have these jobs, too, with the same schedule. */
+    void addJobs(List<String> ids) {
+        furtherJobs = List.copyOf(ids);
+    }
+
     /** Instances that start from now on have the libraries of this build. */
     void use(Path otherBuild) {
         build = otherBuild;
@@ -51,10 +58,17 @@ final class Replicas implements AutoCloseable {
 
     /** Does not wait for the start. */
     Instance launch(String... arguments) {
+        return launch(UnaryOperator.identity(), arguments);
+    }
+
+    /** The same, with a change of the command, such as one that runs it in a network namespace. */
+    Instance launch(UnaryOperator<List<String>> place, String... arguments) {
         List<String> command = setup.command(java, build, database);
         command.add("--cron=" + cron);
+        command.add("--" + RaftReplica.FURTHER_JOBS + "=" + String.join(",", furtherJobs));
         command.addAll(List.of(arguments));
-        Instance instance = Instance.start(command, directory.resolve("start-%02d.log".formatted(started.size())));
+        Instance instance =
+                Instance.start(place.apply(command), directory.resolve("start-%02d.log".formatted(started.size())));
         started.add(instance);
         running.add(instance);
         return instance;
@@ -130,8 +144,12 @@ final class Replicas implements AutoCloseable {
 
     /** Of all instances that there have been, in the order in which the runs began. */
     List<Run> runs() {
+        return runs(Run.JOB);
+    }
+
+    List<Run> runs(String job) {
         return started.stream()
-                .flatMap(Run::of)
+                .flatMap(each -> Run.of(each, job))
                 .sorted(Comparator.comparingLong(Run::began))
                 .toList();
     }

@@ -11,15 +11,24 @@ record Run(long firing, long began, long token) {
     static final String CRON = "* * * * * *";
     static final long PERIOD_MILLIS = 1_000;
 
-    private static final String PREFIX = "run: ";
+    /** The id of the job that each application has. */
+    static final String JOB = "job";
 
     static Stream<Run> of(Instance instance) {
-        return instance.said(PREFIX).stream()
+        return of(instance, JOB);
+    }
+
+    static Stream<Run> of(Instance instance, String job) {
+        return instance.said(prefix(job)).stream()
                 .map(line -> line.split(" ", -1))
                 .map(words -> new Run(Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2])));
     }
 
-    void write() {
-        System.out.println(PREFIX + firing + " " + began + " " + token);
+    void write(String job) {
+        System.out.println(prefix(job) + firing + " " + began + " " + token);
+    }
+
+    private static String prefix(String job) {
+        return "run of " + job + ": ";
     }
 }

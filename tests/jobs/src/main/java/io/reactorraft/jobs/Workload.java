@@ -38,7 +38,7 @@ class Workload {
     }
 
     void run(long firing, long token) {
-        new Run(firing, System.currentTimeMillis(), token).write();
+        new Run(firing, System.currentTimeMillis(), token).write(Run.JOB);
         if (hangs) {
             System.out.println(HANGS);
             Instance.await("the end of the run", () -> !hangs);

@@ -17,8 +17,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A group in a real database goes through each {@link Event} without an operator. {@link EventsBenchmark} measures the pauses. */
 @FullCampaign
 class DatabaseEventsTest {
-    private static final Set<Event> OWNER_LIVES =
-            Set.of(Event.FOLLOWER_STUCK, Event.FOLLOWER_OF_TWO_KILLED, Event.FOLLOWER_OF_TWO_VANISHED, Event.POOLS_EXHAUSTED, Event.ALL_STOPPED, Event.DATABASE_AWAY);
+    private static final Set<Event> OWNER_LIVES = Set.of(
+            Event.FOLLOWER_STUCK,
+            Event.FOLLOWER_OF_TWO_KILLED,
+            Event.FOLLOWER_OF_TWO_VANISHED,
+            Event.POOLS_EXHAUSTED,
+            Event.ALL_STOPPED,
+            Event.DATABASE_AWAY);
 
     @TempDir
     Path directory;
@@ -98,7 +103,8 @@ class DatabaseEventsTest {
     private static Optional<GroupBegan.Origin> nextOrigin(Event event) {
         return switch (event) {
             case ALL_STOPPED -> Optional.of(GroupBegan.Origin.SAVED);
-            case ALL_KILLED, ALL_VANISHED, ONLY_INSTANCE_CRASHED_A_MINUTE_AGO -> Optional.of(GroupBegan.Origin.SAVED_EARLIER);
+            case ALL_KILLED, ALL_VANISHED, ONLY_INSTANCE_CRASHED_A_MINUTE_AGO ->
+                Optional.of(GroupBegan.Origin.SAVED_EARLIER);
             default -> Optional.empty();
         };
     }

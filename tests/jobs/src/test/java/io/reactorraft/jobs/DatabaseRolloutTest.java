@@ -8,6 +8,7 @@ import io.reactorraft.harness.Campaigns;
 import io.reactorraft.harness.Java;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,9 +16,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An application whose group meets in a real database is rolled from the latest release to this build, and back. Its job fires each second. */
+/**
+ * An application whose group meets in a real database is rolled from the latest release to this build, and back. Its twelve jobs fire each
+ * second, so their claims do not fit into the record.
+ */
 @Tag("campaign")
 class DatabaseRolloutTest {
+    private static final List<String> FURTHER_JOBS =
+            IntStream.rangeClosed(1, 11).mapToObj(number -> "tenant-" + number).toList();
+
     @TempDir
     Path directory;
 
@@ -33,18 +40,39 @@ class DatabaseRolloutTest {
     void aRolloutAndTheWayBackKeepTheStateAndRepeatNoFiring(Setup setup, int size) {
         Path released = ReleasedLibraries.latest().build();
         try (Replicas replicas = new Replicas(setup, directory, Java.quick())) {
+            replicas.addJobs(FURTHER_JOBS);
             replicas.use(released);
             replicas.scaleTo(size);
-            replicas.awaitRuns(1);
+            awaitEachJob(replicas);
 
             roll(replicas, Form.TODAY);
-            roll(replicas, released);
-            int afterRestart = Campaigns.areFull() ? size : 1;
-            restartAll(replicas, Form.TODAY, afterRestart);
-            restartAll(replicas, released, afterRestart);
+            // The starts of processes take most of the time, so the sample goes back only by a restart.
+            if (Campaigns.areFull()) {
+                awaitFurtherPieces(replicas);
+                roll(replicas, released);
+                restartAll(replicas, Form.TODAY, size);
+            }
+            awaitFurtherPieces(replicas);
+            restartAll(replicas, released, Campaigns.areFull() ? size : 1);
 
-            assertEachFiringRanOnceOrWasMerged(replicas);
+            jobs().forEach(job -> assertEachFiringRanOnceOrWasMerged(replicas, job));
         }
+    }
+
+    private static Stream<String> jobs() {
+        return Stream.concat(Stream.of(Run.JOB), FURTHER_JOBS.stream());
+    }
+
+    private static void awaitEachJob(Replicas replicas) {
+        long now = System.currentTimeMillis();
+        jobs().forEach(job -> Instance.await(
+                "a run of " + job, () -> replicas.runs(job).stream().anyMatch(run -> run.firing() > now)));
+    }
+
+    /** The release has never written such pieces, but it must read them. */
+    private static void awaitFurtherPieces(Replicas replicas) {
+        Instance.await(
+                "a further piece of the claims", () -> replicas.database().furtherPiecesOfClaims() > 0);
     }
 
     /** As a Deployment does it: a new instance becomes ready, and then an old instance stops. */
@@ -61,7 +89,7 @@ class DatabaseRolloutTest {
 
             String ofTheLeaving = leaving.ask(RaftReplica.WRITE);
             replicas.stop(leaving);
-            replicas.awaitRuns(2);
+            awaitEachJob(replicas);
             assertThat(replicas.askAll(RaftReplica.READ)).containsOnly(ofTheLeaving);
         }
         assertThat(replicas.askAll(RaftReplica.GROUP)).containsOnly(group);
@@ -73,7 +101,7 @@ class DatabaseRolloutTest {
         replicas.stopAll();
         replicas.use(build);
         replicas.scaleTo(size);
-        replicas.awaitRuns(2);
+        awaitEachJob(replicas);
 
         replicas.running().forEach(instance -> assertRuns(build, instance));
         assertThat(replicas.ask(RaftReplica.ORIGIN)).isEqualTo(GroupBegan.Origin.SAVED.name());
@@ -88,13 +116,21 @@ class DatabaseRolloutTest {
     }
 
     /** The firings of a time without an instance are merged into the next run, and the group counts them. */
-    private static void assertEachFiringRanOnceOrWasMerged(Replicas replicas) {
-        List<Run> runs = replicas.runs();
-        Outcome.Counts counts = Outcome.Counts.parse(replicas.ask(RaftReplica.COUNTS));
+    private static void assertEachFiringRanOnceOrWasMerged(Replicas replicas, String job) {
+        List<Run> runs = replicas.runs(job);
+        Outcome.Counts counts = Outcome.Counts.parse(replicas.ask(RaftReplica.COUNTS + " " + job));
 
-        assertThat(runs.stream().map(Run::firing).toList()).isSorted().doesNotHaveDuplicates();
-        assertThat(runs.stream().map(Run::token).toList()).isSorted().doesNotHaveDuplicates();
-        assertThat(Outcome.of(runs, 0, 0).lost()).as("firings without a run").isLessThanOrEqualTo(counts.merged());
-        assertThat(counts).isEqualTo(new Outcome.Counts(counts.merged(), 0, 0, 0));
+        assertThat(runs.stream().map(Run::firing).toList())
+                .as("firings of %s", job)
+                .isSorted()
+                .doesNotHaveDuplicates();
+        assertThat(runs.stream().map(Run::token).toList())
+                .as("tokens of %s", job)
+                .isSorted()
+                .doesNotHaveDuplicates();
+        assertThat(Outcome.of(runs, 0, 0).lost())
+                .as("firings of %s without a run", job)
+                .isLessThanOrEqualTo(counts.merged());
+        assertThat(counts).as("counts of %s", job).isEqualTo(new Outcome.Counts(counts.merged(), 0, 0, 0));
     }
 }
