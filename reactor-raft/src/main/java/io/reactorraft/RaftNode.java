@@ -106,7 +106,8 @@ public interface RaftNode<C, R> {
     /**
      * Has a leader wait for running work before it hands over for a {@linkplain RaftNodeBuilder#leaderPriority priority}. If the drain
      * fails, that handover is put off. A leader with a {@link Discovery} also waits before any other planned handover: {@link
-     * #transferLeadership}, {@link #prepareToStop}, or a change of the voters.
+     * #transferLeadership}, {@link #prepareToStop}, or a change of the voters. A leader that cannot renew its lease in the store waits for
+     * an election timeout at most.
      *
      * @param drain stops new work, and completes once running work has ended; it limits its own time. Its argument completes when the
      *     handover has succeeded or failed, so that work may begin again, and never after {@link #prepareToStop}

@@ -12,6 +12,9 @@ final class Candidate implements RoleState {
     /** Tells voters that the leader itself wants this election. Members of all releases compare these bytes. */
     static final ByteString WANTED_BY_LEADER = ByteString.copyFromUtf8("CampaignTransfer");
 
+    /** A candidate that has asked to go on alone waits for so many further timeouts. The answer counts only in its present term. */
+    static final int TIMEOUTS_FOR_A_TIE = 3;
+
     /** What a candidate asks for. */
     enum Round {
         /** Whether it would get votes in the next term. The question changes nobody's term or vote (thesis §9.6). */
@@ -25,6 +28,8 @@ final class Candidate implements RoleState {
             return config.preVote ? PRE_VOTE : ELECTION;
         }
     }
+
+    private int timeouts;
 
     private final RoleContext context;
     private final NodeState node;
@@ -173,6 +178,10 @@ final class Candidate implements RoleState {
 
     @Override
     public RoleState timedOut() {
+        if (!isPreVote() && node.hasAskedToGoAlone() && ++timeouts <= TIMEOUTS_FOR_A_TIE) {
+            timer.restart();
+            return this;
+        }
         return afterTimeoutOf(this, context);
     }
 

@@ -201,8 +201,8 @@ final class TestNode {
             return;
         }
         if (work.last() > raw.restoredIndex()) { // Otherwise a snapshot has overtaken it.
- apply(work.entries().isEmpty() ? log.read(work.first(), work.last() + 1, 0) : work.entries());
-}
+            apply(work.entries().isEmpty() ? log.read(work.first(), work.last() + 1, 0) : work.entries());
+        }
         if (raw.applied(work.last()) != StepOutcome.TAKEN) {
             throw new AssertionError(id + " does not know that it has handed out " + work);
         }

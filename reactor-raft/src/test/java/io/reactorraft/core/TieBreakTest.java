@@ -57,6 +57,19 @@ class TieBreakTest {
     }
 
     @Test
+    void aCandidateWaitsForASlowRecordButNotForEver() {
+        cluster.isolate(leader);
+        ask(follower);
+
+        for (int timeout = 0; timeout < Candidate.TIMEOUTS_FOR_A_TIE; timeout++) {
+            follower.tick(follower.raw().electionTicksLeft());
+        }
+        assertThat(follower.raw().role()).isEqualTo(RaftRole.CANDIDATE);
+        follower.tick(follower.raw().electionTicksLeft());
+        assertThat(follower.raw().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
+    }
+
+    @Test
     void aLeaderThatHasAskedVouchesNoMore() {
         ask(leader);
 

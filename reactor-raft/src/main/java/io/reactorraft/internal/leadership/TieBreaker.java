@@ -9,7 +9,9 @@ import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.WholeVoters;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -31,11 +33,13 @@ public final class TieBreaker {
 
     private final NodeContext node;
     private final NodeFitness health;
+    private final LeadershipHandover handover;
     private final int electionTicks;
+    private final int leaderPatienceTicks;
     private final AtomicBoolean isHeard = new AtomicBoolean();
 
     private volatile String otherVoter = "";
-    private long vouchedIndex;
+    private @Nullable WholeVoters vouched;
     private long silentTicks;
     private long stuckTicks;
     private long lastMatch;
@@ -43,10 +47,13 @@ public final class TieBreaker {
     private boolean isGone;
     private boolean isAsking;
 
-    public TieBreaker(NodeContext node, NodeFitness health) {
+    public TieBreaker(NodeContext node, NodeFitness health, LeadershipHandover handover) {
         this.node = node;
         this.health = health;
+        this.handover = handover;
         this.electionTicks = Ticker.electionTicks(node.config());
+        // A leader at rest sends its next heartbeat only some ticks after the last answer.
+        this.leaderPatienceTicks = (electionTicks + 1) / 2 + Math.max(0, Ticker.restTicks(node.config()) - 1);
     }
 
     /** A message came in. A request for a vote does not count, since it does not show that the two voters can work together. Any thread. */
@@ -81,14 +88,29 @@ public final class TieBreaker {
             otherVoter = core.tieBreak().otherVoter();
             silentTicks = 0;
             stuckTicks = 0;
+            ticksUntilRetry = 0;
             isGone = false;
         }
-        long index = core.tieBreak().vouch();
-        if (index != vouchedIndex) {
-            vouchedIndex = index;
-            node.lease()
-                    .vouch(index == 0 ? null : named(index).addIds(otherVoter).build());
+        WholeVoters whole = wholeVoters(core);
+        if (!Objects.equals(whole, vouched)) {
+            vouched = whole;
+            node.lease().vouch(whole);
         }
+    }
+
+    /**
+     * A leader that commits without the other member says so in each renewal. A store that has lost the write which broke the tie would
+     * otherwise name that member for ever.
+     */
+    private @Nullable WholeVoters wholeVoters(RawNode core) {
+        if (otherVoter.isEmpty()) {
+            return WholeVoters.getDefaultInstance();
+        }
+        if (core.tieBreak().isAlone() && core.role() == RaftRole.LEADER) {
+            return named(core.commitIndex()).build();
+        }
+        long index = core.tieBreak().vouch();
+        return index == 0 ? null : named(index).addIds(otherVoter).build();
     }
 
     private WholeVoters.Builder named(long index) {
@@ -112,7 +134,9 @@ public final class TieBreaker {
 
     /** At the awaited tick, when the messages that came meanwhile have been read. */
     public void askIfDue(RawNode core) {
-        if (isAsking || ticksUntilRetry > 0 || !isOtherVoterMissing(core) || !health.isFitToLead()) {
+        // A leader that keeps silent wants the other voter to take over.
+        boolean mayLead = health.mayCampaign() && !handover.isSilent();
+        if (isAsking || ticksUntilRetry > 0 || !mayLead || !isOtherVoterMissing(core)) {
             return;
         }
         isAsking = true;
@@ -126,10 +150,10 @@ public final class TieBreaker {
                 }));
     }
 
-    /** The leader waits half as long as the follower. So it is the leader that goes on if both live, and no election is needed. */
+    /** The leader waits less than the follower. So it is the leader that goes on if both live, and no election is needed. */
     private boolean isOtherVoterMissing(RawNode core) {
         TieBreak tie = core.tieBreak();
-        int patience = core.role() == RaftRole.LEADER ? (electionTicks + 1) / 2 : electionTicks;
+        int patience = core.role() == RaftRole.LEADER ? leaderPatienceTicks : electionTicks;
         boolean isMissing = isGone || silentTicks >= patience || stuckTicks >= (long) STUCK_TIMEOUTS * electionTicks;
         return !tie.otherVoter().isEmpty() && !tie.isAlone() && (isMissing || tie.awaitsAnswer());
     }

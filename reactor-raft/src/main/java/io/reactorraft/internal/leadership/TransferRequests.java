@@ -62,20 +62,31 @@ public final class TransferRequests {
 
     /** Begins it if this node leads. An error says why not. */
     public Mono<Void> begin(String toId) {
-        return handover.successors().awaitNews(toId).then(Mono.defer(() -> beginNow(toId)));
+        return begin(toId, Mono.never());
     }
 
-    private Mono<Void> beginNow(String toId) {
+    /** The same for a leader that is about to lose its lease. Its work may wait for the store, so the drains get only an election timeout. */
+    public Mono<Void> beginUrgently(String toId) {
+        return begin(
+                toId, Mono.delay(node.config().electionTimeout(), node.threads().timers()));
+    }
+
+    private Mono<Void> begin(String toId, Mono<?> endOfDrains) {
+        return handover.successors().awaitNews(toId).then(Mono.defer(() -> beginNow(toId, endOfDrains)));
+    }
+
+    private Mono<Void> beginNow(String toId, Mono<?> endOfDrains) {
         Mono<Void> begun = onLoop(core -> handover.to(core, toId));
         boolean drains =
                 node.settings().isSelfManaged() && !toId.equals(node.settings().id());
         return drains
-                ? onLoop(core -> handover.objectionTo(core, toId)).then(Mono.defer(() -> afterLeaderWork(begun)))
+                ? onLoop(core -> handover.objectionTo(core, toId))
+                        .then(Mono.defer(() -> afterLeaderWork(begun, endOfDrains)))
                 : begun;
     }
 
     /** Lets leader work end first, and begin again if the transfer fails. Goes on even if the caller waits no longer. */
-    private Mono<Void> afterLeaderWork(Mono<Void> transfer) {
+    private Mono<Void> afterLeaderWork(Mono<Void> transfer, Mono<?> endOfDrains) {
         if (!isDraining.compareAndSet(false, true)) {
             return Mono.error(new RaftException.Overloaded(
                     "another transfer of leadership is under way", node.config().electionTimeout()));
@@ -83,6 +94,7 @@ public final class TransferRequests {
         Sinks.Empty<Void> over = Sinks.empty();
         Mono<Void> begun = handover.drains()
                 .run(over.asMono())
+                .takeUntilOther(endOfDrains)
                 .then(Mono.<Void>create(sink -> leadership.pauseLeaderWork(sink::success)))
                 .then(transfer)
                 .cache();

@@ -61,6 +61,7 @@ final class VoterReconciler implements MemberChanges {
     private final Succession succession;
     private long term;
     private long changeIndex; // of this leader's latest change; before the first, of an entry of its term
+    private long signOfLifeIndex; // of the change that the other of two voters was to acknowledge before a promotion
     private int farewellTicks;
     private boolean isUnderWay;
 
@@ -209,6 +210,14 @@ final class VoterReconciler implements MemberChanges {
             } else if (!member.getLearner() && !voters.contains(id)) {
                 changes.add(ConfStates.single(ConfChangeType.ADD_LEARNER, id));
             }
+        }
+        String other = core.tieBreak().otherVoter();
+        boolean promotes = voters.stream().anyMatch(id -> !roster.voters().contains(id));
+        if (areReady && promotes && !other.isEmpty() && signOfLifeIndex != changeIndex) {
+            // A leader with a promotion in its log may not go on alone, so the other voter has to be alive right now.
+            boolean isTaken = askForSignOfLife(core, roster, other);
+            signOfLifeIndex = isTaken ? changeIndex : signOfLifeIndex;
+            return isTaken;
         }
         return areReady && propose(core, changes, List.of());
     }

@@ -162,6 +162,11 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
         return parts.transfer().transfer(toId);
     }
 
+    /** See {@code TransferRequests.beginUrgently}. */
+    public Mono<Void> handOverUrgently(String toId) {
+        return parts.transfer().beginUrgently(toId);
+    }
+
     @Override
     public Mono<Applied<R>> propose(C command) {
         return own.propose(command);

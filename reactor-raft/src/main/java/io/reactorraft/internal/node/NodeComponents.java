@@ -81,7 +81,7 @@ record NodeComponents<C, R>(
                 reader,
                 streams,
                 health,
-                new TieBreaker(node, health),
+                new TieBreaker(node, health, handover),
                 handover,
                 new TransferRequests(node, directory, leadership, handover, leaderWork),
                 status,

@@ -5,10 +5,12 @@ import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.BlobName;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Member.Stage;
 import io.reactorraft.proto.StatePosition;
 import io.reactorraft.replicated.Roster;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -119,12 +121,16 @@ public final class LastWrite {
     }
 
     private boolean canOthersGoOn(Roster roster) {
-        long staying = roster.all().stream()
+        List<String> staying = roster.all().stream()
                 .filter(each -> !each.getLearner()
                         && each.getStage() == Stage.STAYS
                         && !each.getId().equals(id))
-                .count();
-        return staying > roster.voters().size() / 2;
+                .map(Member::getId)
+                .toList();
+        boolean breaksTheTie = roster.voters().size() == 2
+                && staying.stream()
+                        .anyMatch(store.record().latest().record().getWhole().getIdsList()::contains);
+        return staying.size() > roster.voters().size() / 2 || breaksTheTie;
     }
 
     /** Empty if the store has a state that is as new, or if this state cannot be captured. */

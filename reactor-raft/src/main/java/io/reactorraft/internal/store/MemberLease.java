@@ -157,11 +157,15 @@ public final class MemberLease implements GroupLease {
     /** Until the record names the follower, a crash of the leader ends the group. So the first renewal that vouches is sent at once. */
     @Override
     public void vouch(@Nullable WholeVoters whole) {
-        boolean isFirst = vouched == null && whole != null;
+        boolean isFirst = namesBoth(whole) && !namesBoth(vouched);
         vouched = whole;
         if (isFirst) {
             context.control().post(() -> Optional.ofNullable(renewals).ifPresent(Renewals::renewSoon));
         }
+    }
+
+    private static boolean namesBoth(@Nullable WholeVoters whole) {
+        return whole != null && whole.getIdsCount() == 2;
     }
 
     @Override
@@ -230,7 +234,7 @@ public final class MemberLease implements GroupLease {
                     id,
                     heir,
                     whyNotHeld());
-            member().transferLeadership(heir).onErrorComplete().subscribe(); // the heir asks again
+            member().handOverUrgently(heir).onErrorComplete().subscribe(); // the heir asks again
         }
     }
 

@@ -66,6 +66,7 @@ public enum Reached {
     ONE_OF_TWO_DIES(null, 1),
     ONE_FAULT_OF_TWO_AT_A_TIME(null, 1),
     FOLLOWER_OF_TWO_TAKES_NO_ENTRIES(null, 1),
+    FOLLOWER_OF_TWO_DIES_BEFORE_A_PROMOTION(null, 1),
     ALL_DIE(null, 1),
     ALL_DIED_LONG_AGO(null, 1),
     MEMBERS_GET_THE_STORE_LAST(null, 1),

@@ -6,7 +6,9 @@ import io.reactorraft.proto.WriteTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** Races around the lease that chance seldom finds. Each begins with a whole group, and answers whether the race came about. */
@@ -33,11 +35,14 @@ final class StoreRaces {
     static boolean leaderAloneLacksTheStore(StoreScene scene) {
         scene.keepGroup("only the leader could not reach the store", () -> {
             Instance leader = scene.leader();
+            // The application waits for a run whose claim cannot be stored.
+            Disposable drain = leader.node().beforeHandover(over -> Mono.never());
             scene.store.fail(leader, scene.anyOutage());
             scene.stage.expect(
                     "the leader hands over",
                     12_000,
                     () -> scene.allBut(leader).stream().anyMatch(Instance::leads));
+            drain.dispose();
             scene.expectFiring("the handover", 20_000);
         });
         return true;

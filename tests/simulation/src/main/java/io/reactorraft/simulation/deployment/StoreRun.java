@@ -25,6 +25,8 @@ public final class StoreRun {
             new Scenario(Reached.ONE_OF_TWO_DIES, 2, true, TwoVoters::eitherDies),
             new Scenario(Reached.ONE_FAULT_OF_TWO_AT_A_TIME, 2, false, TwoVoters::oneFaultAtATime),
             new Scenario(Reached.FOLLOWER_OF_TWO_TAKES_NO_ENTRIES, 2, false, TwoVoters::followerTakesNoEntries),
+            new Scenario(
+                    Reached.FOLLOWER_OF_TWO_DIES_BEFORE_A_PROMOTION, 2, false, TwoVoters::followerDiesBeforeAPromotion),
             new Scenario(Reached.ALL_DIE, ANY_SIZE, true, StoreTimes::allDie),
             new Scenario(Reached.ALL_DIED_LONG_AGO, ANY_SIZE, true, StoreTimes::allDiedLongAgo),
             new Scenario(Reached.MEMBERS_GET_THE_STORE_LAST, ANY_SIZE, false, StoreRaces::membersGetTheStoreLast),

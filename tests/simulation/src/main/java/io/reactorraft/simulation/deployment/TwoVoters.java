@@ -1,5 +1,6 @@
 package io.reactorraft.simulation.deployment;
 
+import io.reactorraft.Member;
 import io.reactorraft.coordination.proto.RunOutcome;
 import java.util.List;
 
@@ -73,6 +74,18 @@ final class TwoVoters {
         }
     }
 
+    /** The follower vanishes while a third instance is about to get its vote. */
+    static boolean followerDiesBeforeAPromotion(StoreScene scene) {
+        Instance leader = scene.leader();
+        Instance follower = scene.allBut(leader).get(0);
+        awaitBothNamed(scene);
+        scene.controller.start();
+        boolean isLetIn = scene.stage.awaitMoment(
+                10_000, () -> leader.node().membership().members().size() == 3);
+        scene.keepGroup(REASON, () -> scene.controller.vanish(follower));
+        return isLetIn;
+    }
+
     /** The follower answers heartbeats, and its log takes nothing. */
     static boolean followerTakesNoEntries(StoreScene scene) {
         Instance leader = scene.leader();
@@ -81,13 +94,13 @@ final class TwoVoters {
             follower.disk().fill();
             scene.write();
             scene.stage.expect(
-                    "the leader goes on alone",
+                    "the follower loses its vote",
                     5_000,
-                    () -> scene.records
-                            .latest()
-                            .getWhole()
-                            .getIdsList()
-                            .equals(List.of(leader.node().id())));
+                    () -> leader.node().membership().members().stream().anyMatch(Member::learner));
+            scene.stage.expect(
+                    "the record names nobody",
+                    2_000,
+                    () -> scene.records.latest().getWhole().getIdsCount() == 0);
             follower.disk().makeRoom();
         });
         return true;
