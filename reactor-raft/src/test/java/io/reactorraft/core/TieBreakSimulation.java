@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -56,7 +57,7 @@ final class TieBreakSimulation {
     private final Set<List<String>> cutLinks = new HashSet<>();
     private final Map<Long, Entry> committed = new HashMap<>();
     private final Map<Long, String> leaders = new HashMap<>();
-    private final Map<Round, TreeMap<Long, Long>> roundsBegun = new HashMap<>();
+    private final Map<Round, NavigableMap<Long, Long>> roundsBegun = new HashMap<>();
     private final Map<String, Integer> checkedEntries = new HashMap<>();
 
     private TieRecord record = TieRecord.FIRST;
@@ -222,7 +223,7 @@ final class TieBreakSimulation {
         }
     }
 
-    private TreeMap<Long, Long> roundsOf(TestNode node) {
+    private NavigableMap<Long, Long> roundsOf(TestNode node) {
         return roundsBegun.computeIfAbsent(new Round(node.id(), node.raw().term()), round -> new TreeMap<>());
     }
 
