@@ -5,6 +5,7 @@ import io.reactorraft.internal.bootstrap.NodeRecovery;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.directory.Configurations;
 import io.reactorraft.internal.leadership.LostLeader;
+import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.log.Eviction;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.Ticker;
@@ -48,8 +49,9 @@ final class LoopStart {
         parts.members().begin(recovery.isToJoin());
 
         LostLeader lostLeader = new LostLeader(node, parts.directory(), parts.health());
+        TieBreaker tieBreaker = new TieBreaker(node, parts.health(), parts.handover());
         PeerSurvey survey = new PeerSurvey(parts);
-        TickWork ticks = new TickWork(parts, ticker, leases, log, lostLeader, survey);
+        TickWork ticks = new TickWork(parts, ticker, leases, log, lostLeader, tieBreaker, survey);
         HostedMemory memory = new HostedMemory(node.share(), node.loop());
         node.loop()
                 .begin(
@@ -68,7 +70,7 @@ final class LoopStart {
         running.add(pipeline);
         running.add(() -> messages.release(core));
         running.add(log::writeNotice);
-        join(filter, lostLeader, memory);
+        join(filter, lostLeader, tieBreaker, memory);
         if (node.settings().isSelfManaged()) {
             node.loop().post(configurations::leadAlone); // its first snapshot comes with no change of the members
         }
@@ -76,8 +78,9 @@ final class LoopStart {
     }
 
     /** Nobody is dialled before the group has joined the transport: its handshakes tell a cloned disk from the original. */
-    private void join(MessageFilter filter, LostLeader lostLeader, HostedMemory memory) {
-        PeerGate gate = new PeerGate(parts, filter, lostLeader, memory, new PeerRequests<>(parts, recovery));
+    private void join(MessageFilter filter, LostLeader lostLeader, TieBreaker tieBreaker, HostedMemory memory) {
+        PeerGate gate =
+                new PeerGate(parts, filter, lostLeader, tieBreaker, memory, new PeerRequests<>(parts, recovery));
         running.add(node.services().transport().join(node.groupId(), gate));
         if (parts.applier().view().index() > 0) {
             parts.configurations().dial();

@@ -9,7 +9,6 @@ import io.reactorraft.internal.leadership.LeaderWork;
 import io.reactorraft.internal.leadership.LeadershipBroadcaster;
 import io.reactorraft.internal.leadership.LeadershipHandover;
 import io.reactorraft.internal.leadership.NodeFitness;
-import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.leadership.TransferRequests;
 import io.reactorraft.internal.members.GroupMembers;
 import io.reactorraft.internal.peers.PeerWatch;
@@ -40,7 +39,7 @@ record NodeComponents<C, R>(
         Reader reader,
         CommitStreams streams,
         NodeFitness health,
-        TieBreaker tieBreaker,
+
         LeadershipHandover handover,
         TransferRequests transfer,
         NodeStatus status,
@@ -81,7 +80,6 @@ record NodeComponents<C, R>(
                 reader,
                 streams,
                 health,
-                new TieBreaker(node, health, handover),
                 handover,
                 new TransferRequests(node, directory, leadership, handover, leaderWork),
                 status,

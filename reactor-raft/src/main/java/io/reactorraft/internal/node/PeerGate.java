@@ -37,6 +37,7 @@ final class PeerGate implements Transport.Receiver {
             NodeComponents<?, ?> parts,
             MessageFilter filter,
             LostLeader lostLeader,
+            TieBreaker tieBreaker,
             HostedMemory memory,
             PeerRequests<?> requests) {
         this.node = parts.node();
@@ -45,7 +46,7 @@ final class PeerGate implements Transport.Receiver {
         this.transfers = parts.snapshots().transfers();
         this.filter = filter;
         this.lostLeader = lostLeader;
-        this.tieBreaker = parts.tieBreaker();
+        this.tieBreaker = tieBreaker;
         this.memory = memory;
         this.requests = requests;
     }

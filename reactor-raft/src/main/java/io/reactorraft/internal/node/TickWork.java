@@ -2,6 +2,7 @@ package io.reactorraft.internal.node;
 
 import io.reactorraft.core.RawNode;
 import io.reactorraft.internal.leadership.LostLeader;
+import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.log.LogQueue;
 import io.reactorraft.internal.loop.RunLoop;
 import io.reactorraft.internal.loop.Ticker;
@@ -22,6 +23,7 @@ final class TickWork implements RunLoop.Turn {
     private final LeaseKeeping leases;
     private final LogQueue log;
     private final LostLeader lostLeader;
+    private final TieBreaker tieBreaker;
     private final PeerSurvey survey;
     private final SettingsAgreement agreement;
 
@@ -31,12 +33,14 @@ final class TickWork implements RunLoop.Turn {
             LeaseKeeping leases,
             LogQueue log,
             LostLeader lostLeader,
+            TieBreaker tieBreaker,
             PeerSurvey survey) {
         this.parts = parts;
         this.ticker = ticker;
         this.leases = leases;
         this.log = log;
         this.lostLeader = lostLeader;
+        this.tieBreaker = tieBreaker;
         this.survey = survey;
         this.agreement = new SettingsAgreement(
                 parts.node(), parts.directory(), parts.applier(), parts.clock(), parts.proposals());
@@ -49,7 +53,7 @@ final class TickWork implements RunLoop.Turn {
             parts.health().passTime(core);
             parts.members().tick(core);
             parts.peers().passTime(core);
-            parts.tieBreaker().passTime(core);
+            tieBreaker.passTime(core);
         }
     }
 
@@ -62,8 +66,8 @@ final class TickWork implements RunLoop.Turn {
         parts.handover().tick(core);
         parts.transfer().tick(core);
         lostLeader.tick(core);
-        parts.tieBreaker().passTime(core);
-        parts.tieBreaker().askIfDue(core);
+        tieBreaker.passTime(core);
+        tieBreaker.askIfDue(core);
         if (parts.leadership().latest().leading()) {
             agreement.tick();
             parts.members().lead(core);
@@ -89,7 +93,7 @@ final class TickWork implements RunLoop.Turn {
     @Override
     public boolean take(RawNode core) {
         leases.wakeAfterPromises(core);
-        parts.tieBreaker().follow(core);
+        tieBreaker.follow(core);
         if (ticker.awaitsSeveral() && (core.restTicks() == 1 || isTickAwaited())) {
             ticker.awaitNext();
         }

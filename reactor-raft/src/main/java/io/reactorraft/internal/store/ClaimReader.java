@@ -20,9 +20,9 @@ public final class ClaimReader {
 
     private final StoreContext context;
     private final Blobs blobs;
-    private @Nullable Base latest; // it may have many pieces, and is read ahead of the takeover
+    private @Nullable StoredBlob latest; // it may have many pieces, and is read ahead of the takeover
 
-    private record Base(BlobName name, StoredClaims claims) {}
+    private record StoredBlob(BlobName name, StoredClaims claims) {}
 
     ClaimReader(StoreContext context, Blobs blobs) {
         this.context = context;
@@ -46,7 +46,7 @@ public final class ClaimReader {
     }
 
     private Mono<StoredClaims> readBase(BlobName name) {
-        Base known = latest;
+        StoredBlob known = latest;
         if (known != null && known.name().equals(name)) {
             return Mono.just(known.claims());
         }
@@ -54,7 +54,7 @@ public final class ClaimReader {
         return blobs.read(Blobs.CLAIMS, name)
                 .map(bytes -> Envelope.parse(firstPiece, StoredClaims.parser(), bytes))
                 .switchIfEmpty(Mono.error(() -> UnreadableException.damaged(firstPiece, "it is missing")))
-                .doOnNext(claims -> latest = new Base(name, claims));
+                .doOnNext(claims -> latest = new StoredBlob(name, claims));
     }
 
     private static Map<String, Map<String, byte[]>> merged(List<StoredClaims> oldestFirst) {

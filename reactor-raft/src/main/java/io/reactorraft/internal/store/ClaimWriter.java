@@ -38,12 +38,12 @@ final class ClaimWriter {
 
     private final Blobs blobs;
     private final String memberId;
-    private @Nullable Base base;
+    private @Nullable StoredBlob base;
     private @Nullable Addition addition;
     private long carriedBytes;
 
     /** A blob that has the claims of this inventory, and the name with which the blob began. */
-    private record Base(BlobName name, Inventory inventory, BlobName first) {
+    private record StoredBlob(BlobName name, Inventory inventory, BlobName first) {
 
         boolean isFull() {
             long pieces = Math.max(MIN_ADDED_PIECES, first.getBytes() / BYTES_PER_PIECE);
@@ -53,7 +53,7 @@ final class ClaimWriter {
     }
 
     /** The latest bytes of a base, until a stored record names them. */
-    private record Addition(Base result, ByteString bytes) {}
+    private record Addition(StoredBlob result, ByteString bytes) {}
 
     ClaimWriter(Blobs blobs, String memberId) {
         this.blobs = blobs;
@@ -90,7 +90,7 @@ final class ClaimWriter {
         }
         int excess = Math.max(0, record.build().getSerializedSize() - RESTING_BYTES);
         carriedBytes += Math.min(excess, changes.getSerializedSize());
-        Base known = base;
+        StoredBlob known = base;
         boolean isFull = known != null && known.isFull();
         if (carriedBytes < MAX_CARRIED_BYTES && !isFull) {
             return Mono.just(record);
@@ -99,9 +99,9 @@ final class ClaimWriter {
         return moved.then(Mono.fromSupplier(() -> withChanges(record, now)));
     }
 
-    private static Addition additionTo(Base known, StoredClaims changes, Inventory now) {
+    private static Addition additionTo(StoredBlob known, StoredClaims changes, Inventory now) {
         ByteString bytes = changes.toByteString();
-        return new Addition(new Base(Blobs.extended(known.name(), bytes.size()), now, known.first()), bytes);
+        return new Addition(new StoredBlob(Blobs.extended(known.name(), bytes.size()), now, known.first()), bytes);
     }
 
     private Mono<Void> append(Addition next) {
@@ -114,17 +114,17 @@ final class ClaimWriter {
         addition = null;
         ByteString all = difference(now, Map.of()).toByteString();
         return blobs.write(Blobs.CLAIMS, now.position(), memberId, all)
-                .doOnNext(name -> written(new Base(name, now, name)))
+                .doOnNext(name -> written(new StoredBlob(name, now, name)))
                 .then();
     }
 
-    private void written(Base next) {
+    private void written(StoredBlob next) {
         base = next;
         carriedBytes = 0;
     }
 
     private GroupRecord.Builder withChanges(GroupRecord.Builder record, Inventory now) {
-        Base known = base;
+        StoredBlob known = base;
         return known == null
                 ? record.clearClaimsBase().setClaims(difference(now, Map.of()))
                 : record.setClaimsBase(known.name())

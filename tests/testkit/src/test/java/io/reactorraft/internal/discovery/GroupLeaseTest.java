@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 @DisplayName("A group with a lease in a store")
@@ -99,12 +101,29 @@ class GroupLeaseTest {
         assertThat(learner.groups).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void goesOnWithEitherOfTwo(int dying) {
+        List<Pod> two = pods.bootstrap(2);
+        Pod survivor = two.get(1 - dying);
+        pass(2);
+        pods.await(two.get(dying).node.propose("kept"));
+        two.get(dying).kill();
+
+        pass(3);
+        pods.await(survivor.node.propose("alone"));
+
+        assertThat(survivor.state.words).containsExactly("kept", "alone");
+        assertThat(survivor.groups).hasSize(1);
+    }
+
     @Test
     void isContinuedByTheSurvivorAndNotByANewcomer() {
-        List<Pod> two = pods.bootstrap(2);
-        pods.await(two.get(1).node.propose("kept"));
+        List<Pod> three = pods.bootstrap(3);
+        pods.await(three.get(1).node.propose("kept"));
         pass(1);
-        two.get(0).kill();
+        three.get(0).kill();
+        three.get(2).kill();
         Pod newcomer = pods.start();
 
         pass(7);
@@ -117,13 +136,14 @@ class GroupLeaseTest {
 
     @Test
     void waitsForASurvivorWhoseWorkHangsOnlySoLong() {
-        List<Pod> two = pods.bootstrap(2);
-        two.get(1).group().onMembershipEnd(Mono::never);
-        two.get(0).kill();
+        List<Pod> three = pods.bootstrap(3);
+        three.get(1).group().onMembershipEnd(Mono::never);
+        three.get(0).kill();
+        three.get(2).kill();
         Pod newcomer = pods.start();
 
         pods.pass(LeaseTimes.LEASE.plus(RecordSearch.LONGEST_YIELD).minusSeconds(1));
-        assertThat(newcomer.alarm(Alarm.Kind.NOT_FOUNDED)).contains(two.get(1).address);
+        assertThat(newcomer.alarm(Alarm.Kind.NOT_FOUNDED)).contains(three.get(1).address);
         pass(3);
 
         assertThat(newcomer.leads()).isTrue();

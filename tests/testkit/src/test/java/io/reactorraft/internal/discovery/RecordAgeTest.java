@@ -139,16 +139,13 @@ class RecordAgeTest {
     }
 
     @Test
-    void leavesTheWholeVotersToTheirOwnGroup() {
+    void aNameThatComesBackIntoTheRecordLastsOnlyUntilTheNextRenewal() {
         WholeVoters whole = WholeVoters.newBuilder().addIds("other").setIndex(7).build();
         Pod pod = pods.bootstrap(1).get(0);
         store.edit(record -> record.setWhole(whole));
         pass(3);
-        pods.await(pod.node.stop());
-        assertThat(store.record().getLeaseMillis()).isZero();
-        assertThat(store.record().getWhole()).isEqualTo(whole);
 
-        pods.bootstrap(1);
-        assertThat(store.record().hasWhole()).isFalse();
+        assertThat(pod.leads()).isTrue();
+        assertThat(store.record().getWhole().getIdsList()).isEmpty();
     }
 }
