@@ -64,6 +64,7 @@ public enum Reached {
     LEADER_OF_THREE_KILLED(null, 1),
     MAJORITY_DIES(null, 1),
     ONE_OF_TWO_DIES(null, 1),
+    BOTH_OF_TWO_ASK(null, 1),
     ONE_FAULT_OF_TWO_AT_A_TIME(null, 1),
     FOLLOWER_OF_TWO_TAKES_NO_ENTRIES(null, 1),
     FOLLOWER_OF_TWO_DIES_BEFORE_A_PROMOTION(null, 1),

@@ -23,6 +23,7 @@ public final class StoreRun {
             new Scenario(Reached.LEADER_OF_THREE_KILLED, 3, true, StoreTimes::leaderIsKilled),
             new Scenario(Reached.MAJORITY_DIES, 3, true, StoreTimes::majorityDies),
             new Scenario(Reached.ONE_OF_TWO_DIES, 2, true, TwoVoters::eitherDies),
+            new Scenario(Reached.BOTH_OF_TWO_ASK, 2, false, TwoVoters::bothAsk),
             new Scenario(Reached.ONE_FAULT_OF_TWO_AT_A_TIME, 2, false, TwoVoters::oneFaultAtATime),
             new Scenario(Reached.FOLLOWER_OF_TWO_TAKES_NO_ENTRIES, 2, false, TwoVoters::followerTakesNoEntries),
             new Scenario(

@@ -56,10 +56,7 @@ final class TwoVoters {
                 if (scene.world.percent(25)) {
                     scene.controller.start();
                 }
-                for (int writes = 0; writes < 20; writes++) {
-                    both.forEach(each -> each.process().after(0, each.client()::sendAny));
-                    scene.stage.passUpTo(800);
-                }
+                askBoth(scene, both);
             });
         }
         return true;
@@ -71,6 +68,35 @@ final class TwoVoters {
             case 1 -> scene.isolate(victim);
             case 2 -> scene.faults.crash(List.of(victim));
             default -> scene.faults.moveTo(victim, 1, scene.world.percent(50));
+        }
+    }
+
+    /** The two are cut apart, and both ask before either has an answer. In every other round, the follower's write overtakes. */
+    static boolean bothAsk(StoreScene scene) {
+        for (int round = 0; round < 4 && !scene.world.hasEnded(); round++) {
+            boolean followerIsFirst = round % 2 == 0;
+            awaitBothNamed(scene);
+            Instance leader = scene.leader();
+            Instance follower = scene.allBut(leader).get(0);
+            scene.keepGroup(REASON, () -> {
+                scene.store.hold(write -> !followerIsFirst || write.by().equals(leader.process()));
+                scene.faults.moveTo(follower, 1, scene.world.percent(50));
+                scene.stage.awaitMoment(
+                        1_400, () -> scene.records.latest().getWhole().getIdsCount() == 1);
+                scene.store.release();
+                scene.store.hold(write -> write.by().equals(follower.process()));
+                scene.stage.pass(300);
+                scene.store.release();
+                askBoth(scene, List.of(leader, follower));
+            });
+        }
+        return true;
+    }
+
+    private static void askBoth(StoreScene scene, List<Instance> both) {
+        for (int left = 20; left > 0; left--) {
+            both.forEach(each -> each.process().after(0, each.client()::sendAny));
+            scene.stage.passUpTo(800);
         }
     }
 
