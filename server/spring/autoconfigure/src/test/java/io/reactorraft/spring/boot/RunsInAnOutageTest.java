@@ -25,6 +25,7 @@ class RunsInAnOutageTest {
     private final Sinks.Empty<Void> mayEnd = Sinks.empty();
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final AtomicBoolean isComplete = new AtomicBoolean();
+    private final AtomicBoolean isCancelled = new AtomicBoolean();
 
     static class Steps {
         @LeaderOnly
@@ -41,7 +42,9 @@ class RunsInAnOutageTest {
         @LeaderOnly
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
         Mono<Void> run() {
-            return steps.step(mayEnd.asMono().doOnRequest(all -> begun.complete(null)))
+            return steps.step(mayEnd.asMono()
+                            .doOnRequest(all -> begun.complete(null))
+                            .doOnCancel(() -> isCancelled.set(true)))
                     .then(steps.step(Mono.fromRunnable(() -> isComplete.set(true))));
         }
     }
@@ -65,7 +68,7 @@ class RunsInAnOutageTest {
     @Test
     void aLapsedLeaseCancelsNeitherARunNorThePublishersThatItCalls() {
         withLapsedLease(context -> {
-            assertThat(mayEnd.currentSubscriberCount()).isOne();
+            assertThat(isCancelled).isFalse();
             mayEnd.tryEmitEmpty();
             assertThat(outcomeOf(context, "export.run")).isEqualTo(JobStatus.Outcome.SUCCEEDED);
             assertThat(isComplete).isTrue();
