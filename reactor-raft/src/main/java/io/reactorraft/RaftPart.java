@@ -2,6 +2,7 @@ package io.reactorraft;
 
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,5 +67,13 @@ public interface RaftPart<S extends StateMachine<C, R>, C, R> {
     /** As {@link RaftNode#proposeAt}. */
     default Mono<Positioned<R>> proposeAt(C command) {
         return Mono.error(new UnsupportedOperationException("this implementation of RaftPart has no positions"));
+    }
+
+    /**
+     * About the {@link Committed#time} that a command would get now. It follows the clocks of most voters, as far as this member knows
+     * them. So it tells when a deadline in the state is due, even if this member's clock is wrong. No other member is asked.
+     */
+    default Mono<Instant> time() {
+        return Mono.fromSupplier(Instant::now);
     }
 }

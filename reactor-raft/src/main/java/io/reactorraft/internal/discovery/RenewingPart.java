@@ -10,6 +10,7 @@ import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -93,5 +94,10 @@ final class RenewingPart<S extends StateMachine<C, R>, C, R> implements RaftPart
     @Override
     public Mono<Positioned<R>> proposeAt(C command) {
         return requests.mono(member -> of(member).proposeAt(command));
+    }
+
+    @Override
+    public Mono<Instant> time() {
+        return requests.mono(member -> of(member).time());
     }
 }

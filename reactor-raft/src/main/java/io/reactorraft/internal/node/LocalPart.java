@@ -9,6 +9,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.proposal.CommandStream;
+import io.reactorraft.internal.proposal.GroupClock;
 import io.reactorraft.internal.proposal.LocalSession;
 import io.reactorraft.internal.proposal.PendingProposals;
 import io.reactorraft.internal.proposal.Proposer;
@@ -17,6 +18,7 @@ import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.stream.CommitStreams;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,6 +35,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     private final CommitStreams streams;
     private final Machine<C, R> machine;
     private final S state;
+    private final GroupClock clock;
     private final Proposer<C, R> proposer;
 
     private LocalPart(NodeComponents<?, ?> parts, Machine<C, R> machine, S state, PendingProposals<R> proposals) {
@@ -42,6 +45,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
         this.streams = parts.streams();
         this.machine = machine;
         this.state = state;
+        this.clock = parts.clock();
         this.proposer = new Proposer<>(node, machine, parts.applier(), proposals);
     }
 
@@ -108,5 +112,10 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     @Override
     public Mono<Positioned<R>> proposeAt(C command) {
         return streams.positions().write(propose(command));
+    }
+
+    @Override
+    public Mono<Instant> time() {
+        return Mono.fromSupplier(clock::estimate);
     }
 }

@@ -4,6 +4,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.Peer;
 import io.reactorraft.replicated.RuntimeState;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The transport's probes tell how far the peers' clocks are from this node's. This class keeps them relative to the
  * monotonic clock, because this node's own clock may be set at any moment.
  *
- * <p><b>Threads.</b> Loop only.
+ * <p><b>Threads.</b> Loop only, but for {@link #estimate}.
  */
 public final class GroupClock {
 
@@ -51,7 +52,7 @@ public final class GroupClock {
     private long outdatedSince;
     private @Nullable Long own;
     private Range reached = new Range(NEVER, UNKNOWN);
-    private Range passed = new Range(NEVER, UNKNOWN);
+    private volatile Range passed = new Range(NEVER, UNKNOWN);
     private boolean areMostKnown = true;
     private @Nullable Long ledSince;
     private long logMillisThen;
@@ -178,6 +179,16 @@ public final class GroupClock {
         ledSince = now;
         logMillisThen = passed.nearest(clock.millis() - now) + now;
         return logMillisThen;
+    }
+
+    /** About the time that an entry would have now, whoever leads. Any thread. */
+    public Instant estimate() {
+        long here = clock.millis();
+        long now = monotonicMillis();
+        Range allowed = passed;
+        long agreed = allowed.lowest == UNKNOWN ? here : allowed.nearest(here - now) + now;
+        long time = Math.abs(agreed - here) <= TOLERANCE.toMillis() ? here : agreed;
+        return Instant.ofEpochMilli(Math.max(time, logMillis.getAsLong()));
     }
 
     private long aheadMillis(long now) {

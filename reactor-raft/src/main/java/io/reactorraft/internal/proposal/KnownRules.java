@@ -100,13 +100,14 @@ public final class KnownRules {
         SortedMap<String, Integer> all = new TreeMap<>(applied.get().parts());
         applied.get().program().parts().forEach(part -> all.putIfAbsent(part.getName(), 0));
         return all.entrySet().stream()
-                .map(part -> new RaftStatus.Part(
-                        part.getKey(),
-                        part.getValue(),
-                        versionOf(part.getKey(), applied.get().program().wantedParts()) > part.getValue()
-                                ? knowNoLater(part.getKey(), part.getValue())
-                                : List.of()))
+                .map(part ->
+                        new RaftStatus.Part(part.getKey(), part.getValue(), holdingUp(part.getKey(), part.getValue())))
                 .toList();
+    }
+
+    private List<String> holdingUp(String part, int inForce) {
+        int wanted = versionOf(part, applied.get().program().wantedParts());
+        return wanted > inForce ? knowNoLater(part, wanted - 1) : List.of();
     }
 
     /** Whether this member has said that it knows the part. */

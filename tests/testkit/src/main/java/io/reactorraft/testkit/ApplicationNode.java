@@ -10,6 +10,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import io.reactorraft.testkit.internal.cluster.WrappedNode;
+import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,11 @@ final class ApplicationNode<C, R> extends WrappedNode<C, R> {
 
         FailingPart(RaftPart<S, A, B> part) {
             this.part = part;
+        }
+
+        @Override
+        public Mono<Instant> time() {
+            return part.time();
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.reactorraft.StateMachine;
 import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
+import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,5 +76,10 @@ final class InjectedPart<S extends StateMachine<C, R>, C, R> implements RaftPart
     @Override
     public <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query) {
         return part.read(consistency, query);
+    }
+
+    @Override
+    public Mono<Instant> time() {
+        return early.afterFirstGroup(part.time());
     }
 }
