@@ -2,6 +2,9 @@ package io.reactorraft.client;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.Transaction;
+import io.reactorraft.coordination.TransactionResult;
+import java.time.Duration;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -27,6 +30,14 @@ public interface Keys<V> {
 
     /** Sets the value of the key, and answers the revision of this change. */
     Mono<Long> put(String key, V value);
+
+    /**
+     * Sets the value, and answers the revision of this change. The key is deleted after the time to live, which is 1 s to 365 days. No
+     * election and no restart extends that time. A later put replaces the lifetime, and a plain put makes the key permanent.
+     */
+    default Mono<Long> put(String key, V value, Duration timeToLive) {
+        return transaction().put(key, value, timeToLive).commit().map(TransactionResult::revision);
+    }
 
     /**
      * Sets the value only if the key's last change has this revision.
@@ -64,4 +75,38 @@ public interface Keys<V> {
      * @param from the first revision to report, above 0
      */
     Flux<Change<V>> watch(String prefix, long from);
+
+    /** As {@link #commits(String, long)}, from the moment at which a server gets the request. */
+    default Flux<Commit<V>> commits(String prefix) {
+        return Flux.error(new UnsupportedOperationException(getClass().getName() + " has no transactions"));
+    }
+
+    /** As {@link #watch(String, long)}, but the changes of one transaction come together, also if an outage falls between them. */
+    default Flux<Commit<V>> commits(String prefix, long from) {
+        return Flux.error(new UnsupportedOperationException(getClass().getName() + " has no transactions"));
+    }
+
+    /** Begins a transaction. */
+    default Transaction<V> transaction() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no transactions");
+    }
+
+    /**
+     * Keeps the key for as long as this subscription and this instance live. The key ends with the instance's session, and is put again in
+     * each new session. A cancel deletes the key, unless somebody else has put it since. An instance may register 1,000 keys.
+     *
+     * @return the revision of each put. It outlasts outages, fails if a put is {@link io.reactorraft.RaftException.Rejected}, and completes
+     *     when this instance stops or registers the same key again
+     */
+    default Flux<Long> register(String key, V value) {
+        return Flux.error(new UnsupportedOperationException(getClass().getName() + " cannot register keys"));
+    }
+
+    /**
+     * Has the servers forget all earlier revisions, so that no answer and no new backup has a value that was deleted or replaced. Needs the
+     * role admin. Answers the oldest revision that can still be read. A watch or a range that is behind that revision fails.
+     */
+    default Mono<Long> compact() {
+        return Mono.error(new UnsupportedOperationException(getClass().getName() + " cannot compact"));
+    }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.client;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.client.internal.calls.Admission;
 import io.reactorraft.client.internal.calls.Calls;
@@ -9,6 +10,7 @@ import io.reactorraft.client.internal.coordination.Namespace;
 import io.reactorraft.client.internal.coordination.RemoteBackend;
 import io.reactorraft.client.internal.coordination.RemoteMaps;
 import io.reactorraft.client.internal.keys.RemoteKeys;
+import io.reactorraft.client.internal.keys.RemoteTransactions;
 import io.reactorraft.client.internal.keys.Writes;
 import io.reactorraft.client.internal.servers.ClusterView;
 import io.reactorraft.client.internal.servers.Connections;
@@ -38,7 +40,7 @@ final class WiredClient implements RaftClient {
     private final Settings settings;
     private final Connections connections;
     private final Calls calls;
-    private final Writes writes;
+    private final RemoteTransactions transactions;
     private final RemoteBackend backend;
     private final Mono<Void> closing;
     private @Nullable Coordination coordination;
@@ -55,9 +57,11 @@ final class WiredClient implements RaftClient {
                 new Admission(loop, Admission.UNDER_WAY, Admission.ALL),
                 network,
                 settings.requestTimeout());
-        this.writes = new Writes(calls, loop);
-        this.backend = new RemoteBackend(
-                settings.id(), namespace, connections, calls, new RemoteMaps(calls, writes, loop, namespace));
+        Writes writes = new Writes(calls, loop);
+        ByteString secret = RemoteBackend.newSecret();
+        this.transactions = new RemoteTransactions(writes, namespace.prefix(), secret);
+        RemoteMaps maps = new RemoteMaps(calls, transactions, this::coordination, loop, namespace);
+        this.backend = new RemoteBackend(settings.id(), namespace, connections, calls, maps, secret);
         this.closing = backend.stop()
                 .then(writes.close())
                 .timeout(CLOSE_GRACE, Mono.empty(), loop)
@@ -82,7 +86,7 @@ final class WiredClient implements RaftClient {
 
     @Override
     public <V> Keys<V> keys(Codec<V> codec) {
-        return new RemoteKeys<>(calls, writes, codec);
+        return new RemoteKeys<>(calls, transactions, this::coordination, codec);
     }
 
     @Override

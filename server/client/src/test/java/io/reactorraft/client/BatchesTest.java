@@ -9,6 +9,7 @@ import io.reactorraft.client.internal.connection.ServerAddress;
 import io.reactorraft.client.internal.coordination.Namespace;
 import io.reactorraft.client.internal.coordination.RemoteBackend;
 import io.reactorraft.client.internal.coordination.RemoteMaps;
+import io.reactorraft.client.internal.keys.RemoteTransactions;
 import io.reactorraft.client.internal.keys.Writes;
 import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.coordination.proto.Acquire;
@@ -35,8 +36,16 @@ class BatchesTest {
         Connections connections = new Connections(cluster, List.of(ServerAddress.parse("s1:1")), second);
         Calls calls = new Calls(
                 connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster, second);
-        RemoteMaps maps = new RemoteMaps(calls, new Writes(calls, cluster.loop()), cluster.loop(), namespace);
-        RemoteBackend backend = new RemoteBackend("shop", namespace, connections, calls, maps);
+        RemoteMaps maps = new RemoteMaps(
+                calls,
+                new RemoteTransactions(new Writes(calls, cluster.loop()), "default/", RemoteBackend.newSecret()),
+                () -> {
+                    throw new AssertionError("no key is registered");
+                },
+                cluster.loop(),
+                namespace);
+        RemoteBackend backend =
+                new RemoteBackend("shop", namespace, connections, calls, maps, RemoteBackend.newSecret());
 
         backend.ready().subscribe();
         return backend;

@@ -13,7 +13,9 @@ import io.reactorraft.client.internal.calls.Admission;
 import io.reactorraft.client.internal.calls.Calls;
 import io.reactorraft.client.internal.connection.ServerAddress;
 import io.reactorraft.client.internal.coordination.Namespace;
+import io.reactorraft.client.internal.coordination.RemoteBackend;
 import io.reactorraft.client.internal.coordination.RemoteMaps;
+import io.reactorraft.client.internal.keys.RemoteTransactions;
 import io.reactorraft.client.internal.keys.Writes;
 import io.reactorraft.client.internal.servers.Connections;
 import io.reactorraft.coordination.backend.MapStore;
@@ -67,6 +69,26 @@ class StreamsTest {
 
         assertThat(starts()).containsExactly(0L, 11L, 13L, 20L);
         assertThat(seen).isCompletedWithValue(List.of(12L, 21L));
+    }
+
+    @Test
+    void aCommitComesWholeAcrossABrokenStreamOrNotAtAll() {
+        String more = "{'more':true,";
+        cluster.on(
+                "watch",
+                List.of(
+                        Flux.just(put(1).replace("{", more)).concatWith(refuse("not-ready")),
+                        Flux.just(put(2), put(3).replace("{", more)).concatWith(Flux.never())));
+
+        CompletableFuture<List<Integer>> sizes = keys.commits("", 1)
+                .map(commit -> commit.changes().size())
+                .collectList()
+                .toFuture();
+        cluster.pass(SECOND);
+        client.close().subscribe();
+
+        assertThat(sizes).isCompletedWithValue(List.of(2));
+        assertThat(starts()).containsExactly(1L, 2L);
     }
 
     @Test
@@ -136,8 +158,14 @@ class StreamsTest {
         Connections connections = new Connections(cluster, ServerAddress.parseAll(List.of("s1:1")), SECOND);
         Calls calls = new Calls(
                 connections, new Admission(cluster.loop(), Admission.UNDER_WAY, Admission.ALL), cluster, SECOND);
-        MapStore maps =
-                new RemoteMaps(calls, new Writes(calls, cluster.loop()), cluster.loop(), new Namespace("default"));
+        MapStore maps = new RemoteMaps(
+                calls,
+                new RemoteTransactions(new Writes(calls, cluster.loop()), "default/", RemoteBackend.newSecret()),
+                () -> {
+                    throw new AssertionError("no key is registered");
+                },
+                cluster.loop(),
+                new Namespace("default"));
         List<Integer> sizes = new ArrayList<>();
 
         maps.follow("m\0").map(SortedTree::size).subscribe(sizes::add);

@@ -11,6 +11,7 @@ import io.reactorraft.coordination.internal.lock.LocalElection;
 import io.reactorraft.coordination.internal.lock.LocalLock;
 import io.reactorraft.coordination.internal.lock.ThreadHolds;
 import io.reactorraft.coordination.internal.map.LocalMap;
+import io.reactorraft.coordination.internal.map.Registrations;
 import io.reactorraft.coordination.internal.map.UpdateQueues;
 import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.replica.PartGroup;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** The coordination as one process sees it: its session, and all that asks for something. */
 final class LocalCoordination implements Coordination, OnBackend {
@@ -39,6 +41,7 @@ final class LocalCoordination implements Coordination, OnBackend {
     private final Leaderships leaderships;
     private final UpdateQueues updates;
     private final Jobs jobs;
+    private final Registrations registrations;
 
     /** On a replica of this process. */
     LocalCoordination(Group group, Workers workers, Duration sessionTime) {
@@ -53,6 +56,12 @@ final class LocalCoordination implements Coordination, OnBackend {
         this.leaderships = new Leaderships(owner, workers);
         this.updates = new UpdateQueues(workers.signals(), UpdateQueues.MAX_UPDATES);
         this.jobs = new Jobs(backend, owner, leaderships, workers);
+        this.registrations = new Registrations(workers, Mono.defer(backend::ended));
+        owner.onSession(registrations::useSession);
+    }
+
+    Registrations registrations() {
+        return registrations;
     }
 
     /** As {@link Coordination#of}. */
@@ -90,7 +99,7 @@ final class LocalCoordination implements Coordination, OnBackend {
 
     @Override
     public <V> SharedMap<V> map(String prefix, Codec<V> codec) {
-        return new LocalMap<>(prefix, codec, backend.maps(), workers.signals(), updates);
+        return new LocalMap<>(prefix, codec, backend.maps(), workers.signals(), updates, registrations);
     }
 
     @Override

@@ -1,11 +1,15 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.Codec;
 import io.reactorraft.coordination.backend.Backend;
+import io.reactorraft.coordination.backend.KeyWriter;
+import io.reactorraft.coordination.internal.map.TransactionBuilder;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.threads.CallbackThreads;
 import io.reactorraft.coordination.internal.threads.CancelThreads;
 import io.reactorraft.coordination.internal.threads.Workers;
 import java.time.Duration;
+import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -37,5 +41,16 @@ public final class RemoteCoordination {
     public static Scheduler callbacks(Scheduler timer) {
         return Schedulers.fromExecutor(
                 new CallbackThreads(CancelThreads.pool("raft-callback", CallbackThreads.MAX_THREADS), timer));
+    }
+
+    /** Begins a transaction that goes to this writer. */
+    public static <V> Transaction<V> transaction(KeyWriter writer, Codec<V> codec) {
+        return new TransactionBuilder<>(codec, writer);
+    }
+
+    /** As {@link SharedMap#register}, in the session of a coordination that {@link #over} has made. */
+    public static <V> Flux<Long> register(
+            Coordination coordination, KeyWriter writer, String key, V value, Codec<V> codec) {
+        return ((LocalCoordination) coordination).registrations().register(writer, key, value, codec);
     }
 }

@@ -1,5 +1,6 @@
 package io.reactorraft.coordination;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,16 @@ public interface SharedMap<V> {
     Mono<Long> put(String key, V value);
 
     /**
+     * Sets the value, and answers the revision of this change. The key is deleted after the time to live, which is 1 s to 365 days. No
+     * election and no restart extends that time. A later put replaces the lifetime, and a plain put makes the key permanent.
+     */
+    default Mono<Long> put(String key, V value, Duration timeToLive) {
+        return transaction().put(key, value, timeToLive).commit().map(TransactionResult::revision);
+    }
+
+    /**
      * Changes the value of the key, and answers the new entry. If somebody else was faster, the function is called once more, with the newer
-     * value. The updates of one key run one at a time in each process.
+     * value. The updates of one key run one at a time in each process. The key keeps its lifetime.
      *
      * @param change gets the value, or null if there is none. If it answers null, the key is removed, and the Mono is
      *     empty. If the answer is encoded as the stored value is, nothing is written
@@ -40,4 +49,29 @@ public interface SharedMap<V> {
      * does; completes when the node ends.
      */
     Flux<Map<String, Entry<V>>> watch();
+
+    /** Begins a transaction. */
+    default Transaction<V> transaction() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no transactions");
+    }
+
+    /**
+     * Keeps the key for as long as this subscription and this instance live. The key ends with the instance's session, and is put again in
+     * each new session. A cancel deletes the key, unless somebody else has put it since. An instance may register 1,000 keys.
+     *
+     * @return the revision of each put. It outlasts outages, fails if a put is {@link io.reactorraft.RaftException.Rejected}, and completes
+     *     when this instance stops or registers the same key again
+     */
+    default Flux<Long> register(String key, V value) {
+        return Flux.error(new UnsupportedOperationException(getClass().getName() + " cannot register keys"));
+    }
+
+    /**
+     * The present entries as {@link ChangeCause#SYNCED}, and then each change with its cause, in order. A subscriber that falls 16 MiB
+     * behind, or whose member has missed changes, gets the difference as {@code SYNCED}. So the changes always add up to the map. Ends as
+     * {@link #watch} does.
+     */
+    default Flux<MapChange<V>> changes() {
+        return Flux.error(new UnsupportedOperationException(getClass().getName() + " does not report changes"));
+    }
 }

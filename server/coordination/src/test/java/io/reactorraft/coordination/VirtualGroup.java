@@ -230,4 +230,9 @@ public final class VirtualGroup implements Group {
                     : Mono.delay(TIME_TO_FAIL, time).then(Mono.<T>error(why));
         });
     }
+
+    @Override
+    public Mono<Instant> time() {
+        return Mono.just(Instant.EPOCH);
+    }
 }

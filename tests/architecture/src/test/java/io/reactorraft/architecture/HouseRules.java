@@ -27,10 +27,12 @@ final class HouseRules {
             "IdempotencyKey",
             "Key",
             "KeyValueStore",
+            "Lifetime",
             "PathRule",
             "RevisionException",
             "StoreSettings",
             "StoreView",
+            "Transactions",
             "Versioned",
             "WatchEvent",
             "Watches");
@@ -185,6 +187,7 @@ final class HouseRules {
             "coordination",
             "coordination.backend",
             "coordination.store",
+            "coordination.store.proto",
             "coordination.proto");
 
     static final ArchRule SPRING_KNOWS_THE_LIBRARIES_FROM_OUTSIDE = usesOnly(

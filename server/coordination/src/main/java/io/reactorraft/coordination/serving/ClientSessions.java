@@ -5,6 +5,7 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.store.KeyValueStore;
 import java.time.Duration;
 import java.util.List;
 import reactor.core.publisher.Mono;
@@ -75,6 +76,19 @@ public interface ClientSessions {
 
     /** This replica, for clients that keep their sessions as members do. It checks nothing: a wrong command may halt the group. */
     Backend backend();
+
+    /**
+     * Completes once all members know transactions, lifetimes and compaction. No member of release 0.5 can come back afterwards. Fails with
+     * {@code Rejected} if a member runs an earlier release, and with {@code Overloaded} if a member does not answer.
+     */
+    Mono<Void> agreeOnTransactions();
+
+    /**
+     * Deletes the due keys of the store until the node ends. Call it once.
+     *
+     * @param expire proposes the store's command at each subscription, and answers how many keys it has deleted
+     */
+    void keepExpiring(KeyValueStore store, Mono<Integer> expire);
 
     /** Fails with {@code NotLeader} once this replica may miss what the group does. Never completes. */
     Mono<Void> outOfTouch();

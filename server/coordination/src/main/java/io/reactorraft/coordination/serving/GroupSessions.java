@@ -13,6 +13,13 @@ import io.reactorraft.coordination.internal.state.LockTable;
 import io.reactorraft.coordination.internal.state.OwnerSession;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.Kind;
+import io.reactorraft.coordination.serving.ClientSessions.Answer;
+import io.reactorraft.coordination.serving.ClientSessions.Holder;
+import io.reactorraft.coordination.serving.ClientSessions.Outcome;
+import io.reactorraft.coordination.serving.ClientSessions.Request;
+import io.reactorraft.coordination.serving.ClientSessions.Session;
+import io.reactorraft.coordination.store.KeyValueStore;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +70,16 @@ final class GroupSessions implements ClientSessions {
         return outOfTouch
                 .onErrorMap(silent -> new RaftException.NotLeader(SILENCE + ": ask another member", null))
                 .then();
+    }
+
+    @Override
+    public Mono<Void> agreeOnTransactions() {
+        return backend.agreeOnTransactions();
+    }
+
+    @Override
+    public void keepExpiring(KeyValueStore store, Mono<Integer> expire) {
+        backend.keepExpiring(store::firstDeadlineMillis, expire);
     }
 
     @Override

@@ -4,13 +4,26 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.replica.PartGroup;
 import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.state.StateListener;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.coordination.store.KeyValueStore;
 
 /** The state of the coordination, with what only a server asks of it. */
 public final class ServedState {
     private final CoordinationState state = new CoordinationState();
+
+    /** Lets the transactions of the store depend on locks, and ends its keys with their sessions. Call it before the node starts. */
+    public void serve(KeyValueStore served) {
+        served.consult(state.owners());
+        state.listen(new StateListener() {
+            @Override
+            public void ended(long session) {
+                served.endSession(session);
+            }
+        });
+    }
 
     /** For {@link io.reactorraft.RaftNodeBuilder#part}. */
     public StateMachine<Command, Result> machine() {

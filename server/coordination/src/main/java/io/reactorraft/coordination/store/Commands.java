@@ -2,10 +2,13 @@ package io.reactorraft.coordination.store;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.store.proto.Command;
+import io.reactorraft.coordination.store.proto.Compact;
 import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.coordination.store.proto.Delete;
+import io.reactorraft.coordination.store.proto.Expire;
 import io.reactorraft.coordination.store.proto.HashReport;
 import io.reactorraft.coordination.store.proto.HashRequest;
+import io.reactorraft.coordination.store.proto.KeyTransaction;
 import io.reactorraft.coordination.store.proto.Numbered;
 import io.reactorraft.coordination.store.proto.Put;
 import io.reactorraft.coordination.store.proto.SettingsChange;
@@ -47,6 +50,23 @@ public final class Commands {
                 : command.setCondition(condition).build();
     }
 
+    /** Check the transaction with {@link Transactions} first. Release 0.5 halts at this command, so all members must know it. */
+    public static Command transaction(KeyTransaction transaction) {
+        return Command.newBuilder().setTransaction(transaction).build();
+    }
+
+    /** Deletes keys that are due. Release 0.5 halts at this command. */
+    public static Command expire() {
+        return Command.newBuilder().setExpire(Expire.getDefaultInstance()).build();
+    }
+
+    /** Forgets the changes up to this revision. Release 0.5 halts at this command. */
+    public static Command compact(long revision) {
+        return Command.newBuilder()
+                .setCompact(Compact.newBuilder().setRevision(revision))
+                .build();
+    }
+
     /** The same change, to be made once however often it is proposed; the key is that of {@link IdempotencyKey}. */
     public static Command once(ByteString idempotencyKey, Command change) {
         return change.toBuilder().setIdempotencyKey(idempotencyKey).build();
@@ -63,7 +83,7 @@ public final class Commands {
     }
 
     /**
-     * The same put or delete, to be made once however often it is proposed. Earlier releases halt at this command.
+     * The same put, delete or transaction, to be made once however often it is proposed. Earlier releases halt at this command.
      *
      * @param settled the writer will not ask again for this number, or a lower one
      */

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The latest changes, each with the tree that it led to: so a read at an old revision is a read, and a watch resumes by
- * walking on. Forgets from the oldest on, as {@link #trim} is told.
+ * walking on. Forgets from the oldest on, as {@link #trim} is told. A transaction appears whole, and is forgotten whole.
  *
  * <p>Changed on the apply thread alone; {@link #at} may be asked on any.
  */
-final class History {
+final class History implements KeyTable.Journal {
 
     /** Stands for the latest revision while a snapshot is loaded in place of what was there. */
     static final long LOADING = -1;
@@ -23,6 +23,7 @@ final class History {
     private volatile long compacted;
     private volatile long last;
     private volatile int loads; // odd while one is under way
+    private long added; // above last only while a transaction is being added
     private long bytes;
     private SortedTree oldest = SortedTree.empty();
     private long hash;
@@ -77,7 +78,7 @@ final class History {
     }
 
     int size() {
-        return (int) (last - compacted);
+        return (int) (added - compacted);
     }
 
     /** Begins anew: nothing is known before this revision, when the tree had this hash. */
@@ -85,6 +86,7 @@ final class History {
         slots = new AtomicReferenceArray<>(LEAST_SLOTS);
         compacted = revision;
         last = revision;
+        added = revision;
         oldest = tree;
         hash = treeHash;
         bytes = 0;
@@ -98,12 +100,18 @@ final class History {
         long further = last + revisions; // nothing is kept, so both stand at the same revision
         compacted = further;
         last = further;
+        added = further;
     }
 
-    /** The next change, with its tree. */
-    void add(Change change, SortedTree tree) {
-        if (change.revision() != last + 1) {
-            throw new IllegalStateException("revision " + change.revision() + " after " + last);
+    @Override
+    public long nextRevision(boolean isDelete) {
+        return added + 1;
+    }
+
+    @Override
+    public void add(Change change, SortedTree tree) {
+        if (change.revision() != added + 1) {
+            throw new IllegalStateException("revision " + change.revision() + " after " + added);
         }
         if (size() == slots.length()) {
             grow();
@@ -113,21 +121,59 @@ final class History {
         slots.set(slot(change.revision(), slots.length()), new Moment(change, valueHash, tree));
         bytes = bytes + change.weight();
         hash += change.hash(valueHash);
-        last = change.revision();
+        added = change.revision();
+        if (change.endsTransaction()) {
+            last = added;
+        }
     }
 
     private void grow() {
         AtomicReferenceArray<@Nullable Moment> old = slots;
         AtomicReferenceArray<@Nullable Moment> larger = new AtomicReferenceArray<>(2 * old.length());
-        for (long revision = compacted + 1; revision <= last; revision++) {
+        for (long revision = compacted + 1; revision <= added; revision++) {
             larger.set(slot(revision, larger.length()), old.get(slot(revision, old.length())));
         }
         slots = larger;
     }
 
-    /** Forgets the oldest changes until at most so many are left, of at most so many bytes. */
+    /** The last revision of the transaction that has this revision; a {@link RevisionException} if that revision cannot be read. */
+    long endOfTransaction(long revision) {
+        if (revision < compacted || revision > last) {
+            throw new RevisionException(revision, compacted, last);
+        }
+        long end = revision;
+        while (end > compacted && !kept(end).change().endsTransaction()) {
+            end++;
+        }
+        return end;
+    }
+
+    /** The tree at a revision that can be read. */
+    SortedTree treeAt(long revision) {
+        return revision == compacted ? oldest : kept(revision).tree();
+    }
+
+    /**
+     * Forgets the oldest changes until at most so many are left, of at most so many bytes. The newest transaction stays if it has several
+     * changes, or no watcher could ever see it. A single change does not stay, because earlier releases forget it.
+     */
     void trim(long maxChanges, long maxBytes) {
         while (size() > maxChanges || (bytes > maxBytes && size() > 0)) {
+            long end = endOfTransaction(compacted + 1);
+            if (end == last && size() > 1) {
+                return;
+            }
+            forgetUpTo(end);
+        }
+    }
+
+    /** Forgets the changes up to this revision, and the rest of its transaction. */
+    void compact(long revision) {
+        forgetUpTo(endOfTransaction(Math.max(compacted, Math.min(revision, last))));
+    }
+
+    private void forgetUpTo(long revision) {
+        while (compacted < revision) {
             Moment forgotten = kept(compacted + 1);
             Change change = forgotten.change();
             Versioned before = oldest.get(change.key().toByteArray());

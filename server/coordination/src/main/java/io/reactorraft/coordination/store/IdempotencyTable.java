@@ -1,10 +1,13 @@
 package io.reactorraft.coordination.store;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.store.proto.Check;
 import io.reactorraft.coordination.store.proto.Command;
+import io.reactorraft.coordination.store.proto.KeyTransaction;
 import io.reactorraft.coordination.store.proto.Remembered;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.coordination.store.proto.Result.Outcome;
+import io.reactorraft.coordination.store.proto.Step;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -140,6 +143,9 @@ final class IdempotencyTable {
     }
 
     static Digest add(Digest digest, Result result) {
+        if (result.getCheck() != 0) { // never in a result that earlier releases know
+            digest.add(result.getCheck());
+        }
         return digest.add(result.getOutcomeValue())
                 .add(result.getRevision())
                 .add(result.getDeleted())
@@ -153,11 +159,35 @@ final class IdempotencyTable {
                 Digest.of(FINGERPRINT_DOMAIN).add(command.getChangeCase().getNumber());
         if (command.hasPut()) {
             digest.add(command.getPut().getKey()).add(command.getPut().getValue());
+        } else if (command.hasTransaction()) {
+            addTransaction(digest, command.getTransaction());
         } else {
             digest.add(command.getDelete().getKey());
         }
         digest.add(command.getCondition().getKindValue());
         command.getCondition().getRevisionsList().forEach(digest::add);
         return digest.value();
+    }
+
+    /** Field by field, because Protobuf does not promise the same bytes in all its versions. */
+    private static void addTransaction(Digest digest, KeyTransaction transaction) {
+        digest.add(transaction.getChecksCount());
+        for (Check check : transaction.getChecksList()) {
+            digest.add(check.getKey())
+                    .add(check.getSession())
+                    .add(check.getHeld().getNameBytes())
+                    .add(check.getHeld().getFence())
+                    .add(check.getCondition().getKindValue())
+                    .add(check.getCondition().getRevisionsCount());
+            check.getCondition().getRevisionsList().forEach(digest::add);
+        }
+        for (Step step : transaction.getStepsList()) {
+            digest.add(step.getKindValue())
+                    .add(step.getKey())
+                    .add(step.getValue())
+                    .add(step.getLifetimeCase().getNumber())
+                    .add(step.getTtlMillis())
+                    .add(step.getSession());
+        }
     }
 }

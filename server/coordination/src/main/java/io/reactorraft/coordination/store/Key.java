@@ -47,7 +47,7 @@ public record Key(ByteString bytes) {
     }
 
     /** UTF-8 has no half of a surrogate pair, and would silently take a question mark for it. */
-    private static ByteString encoded(String text, String what) {
+    public static ByteString encoded(String text, String what) {
         ByteString bytes = ByteString.copyFromUtf8(text);
         if (!bytes.toStringUtf8().equals(text)) {
             throw new IllegalArgumentException(what + " must not have half of a surrogate pair");

@@ -8,8 +8,8 @@ import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.store.proto.Command;
-import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.coordination.store.proto.HashReports;
+import io.reactorraft.coordination.store.proto.KeyTransaction;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.coordination.store.proto.Result.Outcome;
 import io.reactorraft.coordination.store.proto.Settings;
@@ -38,13 +38,16 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     private static final Codec<Command> COMMANDS = codec(Command.parser());
     private static final Codec<Result> RESULTS = codec(Result.parser());
 
-    private final Contents contents = new Contents();
+    private final History history = new History();
+    private final KeyTable keys = new KeyTable(history);
     private final IdempotencyTable idempotency = new IdempotencyTable();
     private final Writers writers = new Writers();
     private final Hashes hashes = new Hashes();
     private final LongSupplier hashOfParts;
     private volatile Settings settings = StoreSettings.AT_FIRST;
     private volatile Runnable listener = () -> {};
+    private volatile Owners owners = Owners.NONE;
+    private int snapshotFormat = Snapshots.FORMAT;
 
     /** A store that is all of its group's state. */
     public KeyValueStore() {
@@ -65,19 +68,39 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         listener = told;
     }
 
+    /** Transactions ask these owners about sessions and locks. Set before the node starts. */
+    public void consult(Owners beside) {
+        owners = beside;
+    }
+
+    /** Deletes the keys of the session, in the entry that ends the session. */
+    public void endSession(long session) {
+        keys.endSession(session);
+        changed();
+    }
+
+    /** By the time of the log, or {@link KeyTable#NO_DEADLINE}. Any thread. */
+    public long firstDeadlineMillis() {
+        return keys.firstDeadlineMillis();
+    }
+
     /** The changes that are kept, to be followed on any thread. */
     History history() {
-        return contents.history();
+        return history;
     }
 
     /** The store as it is. */
     public StoreView view() {
-        return new StoreView(contents.revision(), contents.tree());
+        return keys.view(history.last(), keys.tree());
     }
 
-    /** The store as it was; a {@link RevisionException} where that revision is forgotten, or not yet made. */
+    /**
+     * The store as it was; a {@link RevisionException} where that revision is forgotten, or not yet made. A revision inside a
+     * transaction stands for the end of the transaction.
+     */
     public StoreView view(long revision) {
-        return new StoreView(revision, contents.at(revision));
+        long end = history.endOfTransaction(revision);
+        return keys.view(end, history.treeAt(end));
     }
 
     /** What applying depends on. Any thread. */
@@ -87,17 +110,17 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     /** How many changes the store has seen. Any thread. */
     public long revision() {
-        return contents.revision();
+        return history.last();
     }
 
     /** The oldest revision that can be read; watches resume behind it. Any thread. */
     public long compactedRevision() {
-        return contents.history().compacted();
+        return history.compacted();
     }
 
     /** What counts against the quota. Any thread. */
     public long bytes() {
-        return contents.tree().bytes();
+        return keys.bytes();
     }
 
     /** How many results are remembered for retries. Any thread; a moment old. */
@@ -131,10 +154,11 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     }
 
     private long hashWithoutWriters() {
-        return contents.history().hash()
+        return history.hash()
+                + keys.lifetimeHash()
                 + idempotency.hash()
                 + hashes.hash()
-                + Snapshots.hash(contents.revision(), contents.history().compacted(), settings);
+                + Snapshots.hash(history.last(), history.compacted(), settings);
     }
 
     @Override
@@ -153,7 +177,8 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         idempotency.forget(now, settings.getIdempotencyWindowMillis());
         Command command = entry.command();
         return switch (command.getChangeCase()) {
-            case PUT, DELETE -> command.getIdempotencyKey().isEmpty() ? change(entry, command) : once(entry, now);
+            case PUT, DELETE, TRANSACTION ->
+                command.getIdempotencyKey().isEmpty() ? change(entry, command) : once(entry, now);
             case NUMBERED -> writers.once(command.getNumbered(), change -> change(entry, change));
             case OPEN_WRITER -> {
                 writers.open(command.getOpenWriter());
@@ -162,6 +187,15 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
             case CLOSE_WRITER -> {
                 writers.close(command.getCloseWriter());
                 yield done(entry).build();
+            }
+            case EXPIRE -> {
+                int deleted = keys.expire(now);
+                changed();
+                yield done(entry).setDeleted(deleted).build();
+            }
+            case COMPACT -> {
+                history.compact(command.getCompact().getRevision());
+                yield done(entry).setRevision(history.compacted()).build();
             }
             case SETTINGS -> set(entry, command.getSettings());
             case HASH_REQUEST -> {
@@ -179,9 +213,14 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         };
     }
 
-    /** No result is remembered for longer than the window from now on, and keys that are made from now on are taken. */
     @Override
     public void timeSetBack(Instant time) {
+        keys.timeSetBack(time.toEpochMilli());
+        setBackIdempotencyKeys(time);
+    }
+
+    /** No result is remembered for longer than the window from this time on, and idempotency keys that are made later are taken. */
+    public void setBackIdempotencyKeys(Instant time) {
         idempotency.setBack(time.toEpochMilli(), settings.getIdempotencyWindowMillis());
     }
 
@@ -200,52 +239,51 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     }
 
     private Result change(Committed<Command> entry, Command command) {
+        if (command.hasTransaction()) {
+            return transact(entry, command.getTransaction());
+        }
         ByteString key = command.hasPut()
                 ? command.getPut().getKey()
                 : command.getDelete().getKey();
-        byte[] keyBytes = key.toByteArray();
-        Versioned current = contents.tree().get(keyBytes);
-        if (!holds(command.getCondition(), current)) {
-            return Result.newBuilder()
-                    .setOutcome(Outcome.CONDITION_FAILED)
-                    .setRevision(current == null ? 0 : current.revision())
-                    .build();
+        Versioned current = keys.tree().get(key.toByteArray());
+        if (!TransactionPlan.holds(command.getCondition(), current)) {
+            return TransactionPlan.conditionFailed(current).build();
         }
         if (command.hasPut()) {
             ByteString value = command.getPut().getValue();
-            long growth = contents.tree().growth(keyBytes, value);
+            long growth = keys.growth(key, value);
             if (growth > 0 && bytes() + growth > settings.getQuotaBytes()) {
                 return Result.newBuilder().setOutcome(Outcome.OVER_QUOTA).build();
             }
-            changed(key, value);
+            keys.set(key, value);
+            changed();
             return done(entry).build();
         }
         if (current != null) {
-            changed(key, null);
+            keys.set(key, null);
+            changed();
         }
         return done(entry).setDeleted(current == null ? 0 : 1).build();
     }
 
-    private void changed(ByteString key, @Nullable ByteString value) {
-        contents.change(key, value);
+    private Result transact(Committed<Command> entry, KeyTransaction transaction) {
+        snapshotFormat = Snapshots.TRANSACTIONS_FORMAT; // also for a refusal, which may be remembered
+        Result result = keys.transact(
+                transaction, owners, settings.getQuotaBytes(), entry.time().toEpochMilli());
+        if (result.getOutcome() != Outcome.DONE) {
+            return result;
+        }
+        changed();
+        return done(entry).setDeleted(result.getDeleted()).build();
+    }
+
+    private void changed() {
         trim();
         listener.run();
     }
 
     private void trim() {
-        contents.history().trim(settings.getHistory(), StoreSettings.maxHistoryBytes(settings));
-    }
-
-    private static boolean holds(Condition condition, @Nullable Versioned current) {
-        return switch (condition.getKind()) {
-            case NONE -> true;
-            case ABSENT -> current == null;
-            case PRESENT -> current != null;
-            case REVISION -> current != null && condition.getRevisionsList().contains(current.revision());
-            default ->
-                throw new IllegalStateException("condition " + condition.getKindValue()
-                        + " is unknown to this version: run the version of the other members");
-        };
+        history.trim(settings.getHistory(), StoreSettings.maxHistoryBytes(settings));
     }
 
     private Result set(Committed<Command> entry, SettingsChange change) {
@@ -268,7 +306,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     private Result.Builder done(Committed<Command> entry) {
         return Result.newBuilder()
-                .setRevision(contents.revision())
+                .setRevision(history.last())
                 .setTerm(entry.term())
                 .setIndex(entry.index());
     }
@@ -284,9 +322,9 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     }
 
     private Flux<ByteBuffer> snapshot(List<StoredWriter> stored, long hash) {
-        History history = contents.history();
+
         SnapshotHeader header = SnapshotHeader.newBuilder()
-                .setFormat(Snapshots.FORMAT)
+                .setFormat(snapshotFormat)
                 .setRevision(history.last())
                 .setCompacted(history.compacted())
                 .setEntries(history.oldest().size())
@@ -296,9 +334,11 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
                 .setSettings(settings)
                 .setHashReports(hashes.reports())
                 .setWriters(stored.size())
+                .setLifetimes(keys.lifetimeCount())
                 .setHash(hash)
                 .build();
-        return Snapshots.write(history.oldest(), history.capture(), idempotency.remembered(), stored, header);
+        return Snapshots.write(
+                history.oldest(), history.capture(), idempotency.remembered(), stored, keys.captureLifetimes(), header);
     }
 
     @Override
@@ -311,12 +351,14 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
         return Mono.defer(() -> {
             history().loadBegins();
-            contents.reset(0, SortedTree.empty(), 0);
+            keys.reset(SortedTree.empty());
+            history.reset(0, SortedTree.empty(), 0);
             idempotency.reset(-1);
             writers.clear();
-            Snapshots.Loader loader = new Snapshots.Loader(contents, idempotency, writers);
+            Snapshots.Loader loader = new Snapshots.Loader(keys, history, idempotency, writers);
             return snapshot.doOnNext(loader::add).then(Mono.fromRunnable(() -> {
                 settings = loader.whole().getSettings();
+                snapshotFormat = loader.whole().getFormat();
                 hashes.restore(loader.whole().getHashReports());
                 loader.requireHash(hash());
                 history().loadEnded();
@@ -330,8 +372,9 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
      * them again, because they go on so much further, and all before counts as compacted. Before any node has the store.
      */
     public void leap(long revisions) {
-        contents.history().trim(0, 0);
-        contents.history().skip(revisions);
+        keys.endAllSessions(); // a backup has no sessions, so nothing else would ever end their keys
+        history.compact(history.last());
+        history.skip(revisions);
         hashes.restore(HashReports.getDefaultInstance());
     }
 

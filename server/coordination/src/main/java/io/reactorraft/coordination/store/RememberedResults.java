@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RememberedResults {
 
-    /** Key (two), fingerprint, time, revision, index; term and outcome share one. */
+    /** Key (two), fingerprint, time, revision, index; term, count and outcome share one. */
     private static final int WORDS = 7;
 
     private static final int TIME = 3;
@@ -36,9 +36,12 @@ final class RememberedResults {
     /** Numbers of results are kept modulo this; more than there ever are at once. */
     private static final long NUMBERS = 1L << 30;
 
-    private static final int CONDITION_FAILED = 1;
-    private static final int DELETED = 2;
-    private static final int TERM_SHIFT = 2;
+    private static final int OUTCOME_BITS = 5;
+
+    /** The count is that of the deleted keys after a success, and else the index of the check that failed. Both are at most 1,000. */
+    private static final int COUNT_BITS = 10;
+
+    private static final int TERM_SHIFT = OUTCOME_BITS + COUNT_BITS;
 
     private final List<long[]> chunks = new ArrayList<>();
     private final int[][] shards = new int[SHARDS][SMALLEST_SHARD];
@@ -102,9 +105,8 @@ final class RememberedResults {
         chunk[offset + TIME] = remembered.getTimeMillis();
         chunk[offset + 4] = result.getRevision();
         chunk[offset + 5] = result.getIndex();
-        chunk[offset + 6] = result.getTerm() << TERM_SHIFT
-                | (result.getDeleted() > 0 ? DELETED : 0)
-                | (result.getOutcome() == Outcome.CONDITION_FAILED ? CONDITION_FAILED : 0);
+        long count = result.getOutcome() == Outcome.DONE ? result.getDeleted() : result.getCheck();
+        chunk[offset + 6] = result.getTerm() << TERM_SHIFT | count << OUTCOME_BITS | result.getOutcomeValue();
         int shard = shard(hash(end));
         if (++used[shard] * 4 > shards[shard].length * 3) {
             grow(shard);
@@ -213,14 +215,17 @@ final class RememberedResults {
                 .putLong(chunk[offset + 1])
                 .flip();
         long last = chunk[offset + 6];
+        int outcome = (int) last & ((1 << OUTCOME_BITS) - 1);
+        int count = (int) (last >>> OUTCOME_BITS) & ((1 << COUNT_BITS) - 1);
         return Remembered.newBuilder()
                 .setKey(ByteString.copyFrom(key))
                 .setFingerprint(chunk[offset + 2])
                 .setTimeMillis(chunk[offset + TIME])
                 .setResult(Result.newBuilder()
-                        .setOutcome((last & CONDITION_FAILED) == 0 ? Outcome.DONE : Outcome.CONDITION_FAILED)
+                        .setOutcomeValue(outcome)
                         .setRevision(chunk[offset + 4])
-                        .setDeleted((last & DELETED) == 0 ? 0 : 1)
+                        .setDeleted(outcome == Outcome.DONE_VALUE ? count : 0)
+                        .setCheck(outcome == Outcome.DONE_VALUE ? 0 : count)
                         .setIndex(chunk[offset + 5])
                         .setTerm(last >>> TERM_SHIFT))
                 .build();

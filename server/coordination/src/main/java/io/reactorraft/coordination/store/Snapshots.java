@@ -2,6 +2,7 @@ package io.reactorraft.coordination.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.reactorraft.coordination.store.proto.Cause;
 import io.reactorraft.coordination.store.proto.Remembered;
 import io.reactorraft.coordination.store.proto.Settings;
 import io.reactorraft.coordination.store.proto.SnapshotHeader;
@@ -9,6 +10,7 @@ import io.reactorraft.coordination.store.proto.SnapshotPage;
 import io.reactorraft.coordination.store.proto.SnapshotPart;
 import io.reactorraft.coordination.store.proto.StoredChange;
 import io.reactorraft.coordination.store.proto.StoredEntry;
+import io.reactorraft.coordination.store.proto.StoredLifetime;
 import io.reactorraft.coordination.store.proto.StoredWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,8 +25,11 @@ import reactor.core.publisher.Mono;
 /** Writes a store into buffers and reads it back, a page at a time: never as a whole in memory. */
 final class Snapshots {
 
-    /** What this code writes, and the only thing it reads. */
+    /** The format of a store that has never applied a transaction. All releases read it. */
     static final int FORMAT = 3;
+
+    /** Adds lifetimes, the cause and the reach of changes, and the results of transactions. */
+    static final int TRANSACTIONS_FORMAT = 4;
 
     /** A page is closed once it has this many bytes, so it is at most one entry larger. */
     static final int PAGE_BYTES = 64 << 10;
@@ -57,13 +62,15 @@ final class Snapshots {
             Change[] changes,
             RememberedResults.Captured remembered,
             List<StoredWriter> writers,
+            Iterable<StoredLifetime> lifetimes,
             SnapshotHeader header) {
         return Flux.concat(
                 Mono.fromSupplier(() -> buffer(SnapshotPart.newBuilder().setHeader(header))),
                 Flux.defer(() -> pages(oldest.ascending(), Snapshots::addEntry)),
                 Flux.defer(() -> pages(Arrays.asList(changes).iterator(), Snapshots::addChange)),
                 Flux.defer(() -> pages(remembered.oldestFirst(), Snapshots::addRemembered)),
-                Flux.defer(() -> pages(writers.iterator(), Snapshots::addWriter)));
+                Flux.defer(() -> pages(writers.iterator(), Snapshots::addWriter)),
+                Flux.defer(() -> pages(lifetimes.iterator(), Snapshots::addLifetime)));
     }
 
     /** Pages of whatever {@code add} puts into them; it answers how many bytes that took. */
@@ -92,8 +99,11 @@ final class Snapshots {
     }
 
     private static int addChange(SnapshotPage.Builder page, Change change) {
-        StoredChange.Builder stored =
-                StoredChange.newBuilder().setKey(change.key()).setRevision(change.revision());
+        StoredChange.Builder stored = StoredChange.newBuilder()
+                .setKey(change.key())
+                .setRevision(change.revision())
+                .setCause(change.cause())
+                .setReach(change.reach());
         Versioned value = change.value();
         if (value != null) {
             stored.setValue(value.value());
@@ -112,6 +122,11 @@ final class Snapshots {
         return writer.getSerializedSize();
     }
 
+    private static int addLifetime(SnapshotPage.Builder page, StoredLifetime lifetime) {
+        page.addLifetimes(lifetime);
+        return lifetime.getSerializedSize();
+    }
+
     private static ByteBuffer buffer(SnapshotPart.Builder part) {
         return ByteBuffer.wrap(part.build().toByteArray());
     }
@@ -121,7 +136,8 @@ final class Snapshots {
      * up as if it were whole.
      */
     static final class Loader {
-        private final Contents contents;
+        private final KeyTable keys;
+        private final History history;
         private final IdempotencyTable idempotency;
         private final Writers writers;
         private @Nullable SnapshotHeader header;
@@ -131,8 +147,9 @@ final class Snapshots {
         private byte[] lastKey = new byte[0];
 
         /** Loads into these, which are empty. */
-        Loader(Contents contents, IdempotencyTable idempotency, Writers writers) {
-            this.contents = contents;
+        Loader(KeyTable keys, History history, IdempotencyTable idempotency, Writers writers) {
+            this.keys = keys;
+            this.history = history;
             this.idempotency = idempotency;
             this.writers = writers;
         }
@@ -148,6 +165,7 @@ final class Snapshots {
                 page.getChangesList().forEach(this::add);
                 page.getRememberedList().forEach(this::add);
                 page.getWritersList().forEach(writers::add);
+                page.getLifetimesList().forEach(this::add);
             } else {
                 throw damaged("a part of kind " + part.getPartCase() + " after "
                         + (header == null ? "nothing" : oldest.size() + " entries"));
@@ -168,11 +186,20 @@ final class Snapshots {
 
         private void add(StoredChange change) {
             begin();
-            if (change.getRevision() != contents.revision() + 1) {
-                throw damaged("revision " + change.getRevision() + " after " + contents.revision());
+            long expected = history.nextRevision(!change.hasValue());
+            if (change.getRevision() != expected) {
+                throw damaged("revision " + change.getRevision() + " after " + (expected - 1));
             }
             Versioned value = change.hasValue() ? new Versioned(change.getValue(), change.getRevision()) : null;
-            contents.apply(new Change(change.getRevision(), change.getKey(), value));
+            if (change.getCause() == Cause.UNRECOGNIZED) {
+                throw damaged("a change with the cause " + change.getCauseValue());
+            }
+            keys.apply(new Change(change.getRevision(), change.getKey(), value, change.getCause(), change.getReach()));
+        }
+
+        private void add(StoredLifetime lifetime) {
+            begin();
+            keys.restore(lifetime);
         }
 
         private void add(Remembered remembered) {
@@ -186,7 +213,8 @@ final class Snapshots {
         private void begin() {
             if (!began) {
                 began = true;
-                contents.reset(required().getCompacted(), oldest, oldestHash);
+                keys.reset(oldest);
+                history.reset(required().getCompacted(), oldest, oldestHash);
             }
         }
 
@@ -195,10 +223,11 @@ final class Snapshots {
             SnapshotHeader announced = required();
             begin();
             require("entries", oldest.size(), announced.getEntries());
-            require("changes", contents.history().size(), announced.getChanges());
+            require("changes", history.size(), announced.getChanges());
             require("idempotency keys", idempotency.size(), announced.getRemembered());
             require("writers", writers.size(), announced.getWriters());
-            require("revisions", contents.revision(), announced.getRevision());
+            require("lifetimes", keys.lifetimeCount(), announced.getLifetimes());
+            require("revisions", history.last(), announced.getRevision());
             return announced;
         }
 
@@ -224,13 +253,13 @@ final class Snapshots {
         }
 
         private static SnapshotHeader known(SnapshotHeader header) {
-            if (header.getFormat() == FORMAT) {
+            if (header.getFormat() == FORMAT || header.getFormat() == TRANSACTIONS_FORMAT) {
                 return header;
             }
             boolean older = header.getFormat() < FORMAT;
             throw new IllegalStateException((older ? "an older" : "a newer") + " version wrote the snapshot, in format "
-                    + header.getFormat() + ", and this one reads format " + FORMAT
-                    + " alone: run the version that wrote it"
+                    + header.getFormat() + ", and this one reads the formats " + FORMAT + " and " + TRANSACTIONS_FORMAT
+                    + ": run the version that wrote it"
                     + (older ? "" : ", or a later one"));
         }
 

@@ -7,6 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
@@ -53,9 +55,9 @@ public final class SortedTree {
         return bytes;
     }
 
-    /** By how much setting the key would grow {@link #bytes}. */
-    public long growth(byte[] key, ByteString value) {
-        return new Versioned(value, 0).weight(key.length) - bytesOf(find(key, key.length));
+    /** By how much setting the key, or with null deleting it, would grow {@link #bytes}. */
+    public long growth(byte[] key, @Nullable ByteString value) {
+        return (value == null ? 0 : new Versioned(value, 0).weight(key.length)) - bytesOf(find(key, key.length));
     }
 
     /** The hash of all keys, values and revisions; 0 if there are none. Reads all of them. */
@@ -79,6 +81,12 @@ public final class SortedTree {
         return new SortedTree(insert(root, entry), bytes + growth);
     }
 
+    /** This tree with the entry that the other tree has for the key. The two trees share its bytes. */
+    public SortedTree withEntryOf(SortedTree other, ByteString key) {
+        return with(Objects.requireNonNull(other.find(key.toByteArray(), key.size()))
+                .alone());
+    }
+
     /** This tree without the key; this very tree where it has none. */
     public SortedTree without(byte[] key) {
         Node node = find(key, key.length);
@@ -90,6 +98,11 @@ public final class SortedTree {
         return nodesFrom(prefix.toByteArray())
                 .map(node -> new StoreView.Entry(node.key(), node.value()))
                 .takeWhile(entry -> entry.key().startsWith(prefix));
+    }
+
+    /** The keys under the prefix whose entries differ between the two trees, in order. Subtrees that both share cost nothing. */
+    public List<ByteString> keysChangedSince(SortedTree earlier, ByteString prefix) {
+        return TreeDifference.between(earlier, this, prefix);
     }
 
     Iterator<Node> ascending() {
@@ -123,7 +136,7 @@ public final class SortedTree {
         return entry == null ? 0 : entry.value().weight(entry.keyLength);
     }
 
-    private static int size(@Nullable Node node) {
+    static int size(@Nullable Node node) {
         return node == null ? 0 : node.size;
     }
 
@@ -245,6 +258,16 @@ public final class SortedTree {
             return new Versioned(
                     UnsafeByteOperations.unsafeWrap(packed, from, packed.length - from),
                     ByteBuffer.wrap(packed).getLong(keyLength));
+        }
+
+        /** This entry without its subtrees. */
+        Node alone() {
+            return new Node(packed, keyLength, null, null);
+        }
+
+        /** Whether the other node, which has the same key, has the same revision and value. */
+        boolean hasSameEntry(Node other) {
+            return Arrays.equals(packed, other.packed);
         }
 
         /** The hash of this entry alone. Reads all of its value. */

@@ -100,7 +100,7 @@ final class Watcher {
 
     void tell(Change change) {
         shown = change.revision();
-        sink.next(new WatchEvent.Changed(change));
+        sink.next(new WatchEvent.Changed(change, change.isFollowedUnder(prefix)));
         if (hasDemand()) {
             markRead(); // it takes more without having asked again
         }

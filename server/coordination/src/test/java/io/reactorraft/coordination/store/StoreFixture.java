@@ -2,10 +2,17 @@ package io.reactorraft.coordination.store;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Committed;
+import io.reactorraft.coordination.store.proto.Check;
 import io.reactorraft.coordination.store.proto.Command;
+import io.reactorraft.coordination.store.proto.KeyTransaction;
 import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.coordination.store.proto.Step;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A store that is applied to by hand, at a time of the test's own. */
 final class StoreFixture {
@@ -35,5 +42,52 @@ final class StoreFixture {
         copy.index = index;
         copy.now = now;
         return copy;
+    }
+
+    static ByteString bytes(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+
+    static Step.Builder putOf(String key) {
+        return Transactions.put(bytes(key), bytes("v"));
+    }
+
+    static Command transaction(List<Check> checks, Stream<Step.Builder> steps) {
+        return Commands.transaction(KeyTransaction.newBuilder()
+                .addAllChecks(checks)
+                .addAllSteps(steps.map(Step.Builder::build).toList())
+                .build());
+    }
+
+    Result transact(Step.Builder... steps) {
+        return apply(transaction(List.of(), Stream.of(steps)));
+    }
+
+    /** Puts so many keys under the prefix in one transaction. */
+    Result fill(String prefix, int count, UnaryOperator<Step.Builder> lifetime) {
+        return apply(transaction(
+                List.of(), IntStream.range(0, count).mapToObj(i -> lifetime.apply(putOf(prefix + i)))));
+    }
+
+    List<String> keys() {
+        return store.view().range(ByteString.EMPTY, null, Integer.MAX_VALUE, Long.MAX_VALUE).entries().stream()
+                .map(entry -> entry.key().toStringUtf8())
+                .toList();
+    }
+
+    /** The sessions up to 9 live, and nobody holds a lock. */
+    StoreFixture withSessions() {
+        store.consult(new Owners() {
+            @Override
+            public boolean lives(long session) {
+                return session < 10;
+            }
+
+            @Override
+            public boolean holds(String name, long fence) {
+                return false;
+            }
+        });
+        return this;
     }
 }

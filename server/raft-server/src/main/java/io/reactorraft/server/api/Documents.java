@@ -14,13 +14,17 @@ import io.reactorraft.SnapshotMeta;
 import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.store.Change;
 import io.reactorraft.coordination.store.Divergence;
+import io.reactorraft.coordination.store.Lifetime;
 import io.reactorraft.coordination.store.StoreView;
 import io.reactorraft.coordination.store.Versioned;
+import io.reactorraft.coordination.store.WatchEvent;
+import io.reactorraft.coordination.store.proto.Cause;
 import io.reactorraft.coordination.store.proto.Result;
 import io.reactorraft.coordination.store.proto.Settings;
 import io.reactorraft.server.backup.Predecessor;
 import io.reactorraft.server.text.EnumNames;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -42,25 +46,56 @@ public final class Documents {
         return Json.object().put("revision", result.getRevision()).put("deleted", result.getDeleted());
     }
 
+    public static ObjectNode transaction(Result result) {
+        return put(result).put("deleted", result.getDeleted());
+    }
+
+    public static ObjectNode compacted(long revision) {
+        return Json.object().put("compactedRevision", revision);
+    }
+
+    /** An entry of the view, with its lifetime. */
+    public static ObjectNode entry(StoreView view, ByteString key, Versioned value) {
+        return withLifetime(entry(key, value, value.revision()), view.lifetime(key, value));
+    }
+
     /** An entry, whose value is binary, and so base64 in JSON; null where it was deleted. */
-    public static ObjectNode entry(ByteString key, @Nullable Versioned value, long revision) {
+    private static ObjectNode entry(ByteString key, @Nullable Versioned value, long revision) {
         return Json.object()
                 .put("key", key.toStringUtf8())
                 .put("value", value == null ? null : value.value().toByteArray())
                 .put("revision", revision);
     }
 
-    public static ObjectNode change(Change change) {
-        return entry(change.key(), change.value(), change.revision());
+    /** Adds the deadline or the session, if there is a lifetime. */
+    public static ObjectNode withLifetime(ObjectNode entry, @Nullable Lifetime lifetime) {
+        if (lifetime == null) {
+            return entry;
+        }
+        return lifetime.hasDeadline()
+                ? entry.put(
+                        "expiresAt",
+                        Instant.ofEpochMilli(lifetime.deadlineMillis()).toString())
+                : entry.put("session", lifetime.session());
+    }
+
+    /** A plain put or delete has the fields that it had in earlier releases, and no others. */
+    public static ObjectNode change(WatchEvent.Changed event) {
+        Change change = event.change();
+        ObjectNode body = entry(change.key(), change.value(), change.revision());
+        if (change.cause() != Cause.WRITTEN) {
+            body.put("cause", EnumNames.of(change.cause()));
+        }
+        return event.more() ? body.put("more", true) : body;
     }
 
     /** A part of a range, as it was at a revision. */
-    public static ObjectNode page(long revision, StoreView.Page page) {
+    public static ObjectNode page(StoreView view, StoreView.Page page) {
         ObjectNode body = Json.object();
-        body.put("revision", revision);
+        body.put("revision", view.revision());
         ArrayNode entries = body.putArray("entries");
         for (StoreView.Entry entry : page.entries()) {
-            entries.add(entry(entry.key(), entry.value(), entry.value().revision()));
+            entries.add(entry(view, entry.key(), entry.value()));
         }
         body.put("more", page.more());
         return body;

@@ -2,6 +2,7 @@ package io.reactorraft.server.api;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
+import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
 import io.reactorraft.Leadership;
 import io.reactorraft.Member;
@@ -14,7 +15,7 @@ import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.RevisionException;
 import io.reactorraft.coordination.store.StoreSettings;
 import io.reactorraft.coordination.store.StoreView;
-import io.reactorraft.coordination.store.Versioned;
+import io.reactorraft.coordination.store.Transactions;
 import io.reactorraft.coordination.store.WatchEvent;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
@@ -27,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -138,17 +140,6 @@ public final class Operations {
                 : read;
     }
 
-    /** What the key has there; a {@link Problem} where that is nothing. */
-    public static Mono<Versioned> get(Replica replica, Key key, At at, Duration timeout) {
-        return view(replica, at, timeout).map(view -> {
-            Versioned found = view.get(key);
-            if (found == null) {
-                throw noValue(key);
-            }
-            return found;
-        });
-    }
-
     public static Problem noValue(Key key) {
         return Problem.of(ProblemType.NOT_FOUND, "the key '" + key + "' has no value");
     }
@@ -164,16 +155,56 @@ public final class Operations {
 
     /** Makes a change, and answers what came of it where anything did. */
     public static Mono<Result> change(Replica replica, Command command, Duration timeout) {
-        return replica.node()
-                .propose(command)
+        Command change = command.hasNumbered() ? command.getNumbered().getChange() : command;
+        Mono<Applied<Result>> proposal = replica.node().propose(command);
+        boolean needsFifthRules = change.hasTransaction() || change.hasExpire() || change.hasCompact();
+        return (needsFifthRules
+                        ? RulesInForce.requireTransactions(replica, timeout).then(proposal)
+                        : proposal)
                 .timeout(timeout, late("the change"))
-                .map(applied -> done(replica, applied.result()));
+                .map(applied -> done(replica, change, applied.result()));
     }
 
-    private static Result done(Replica replica, Result result) {
+    /**
+     * Marks a transaction whose session was not found.
+     *
+     * @param lives says whether the session lives, and fails if the caller may not use the session
+     */
+    public static Mono<Command> checkSession(Command change, LongFunction<Mono<Boolean>> lives, Duration timeout) {
+        long session = Transactions.sessionOf(change.getTransaction());
+        if (session == 0) {
+            return Mono.just(change);
+        }
+        return lives.apply(session)
+                .timeout(timeout, late("the read of the session"))
+                .onErrorMap(error -> Problems.of(error, false))
+                .map(isFound -> change.toBuilder()
+                        .setTransaction(change.getTransaction().toBuilder().setSessionIsUnknown(!isFound))
+                        .build());
+    }
+
+    /**
+     * Forgets the changes up to the revision, or with null up to the latest. The latest revision is read first, so watchers that keep up
+     * have a moment to pass it. Answers the oldest revision that can still be read.
+     */
+    public static Mono<Long> compact(Replica replica, @Nullable Long revision, Duration timeout) {
+        return read(replica, Consistency.LINEARIZABLE, replica.store()::revision, timeout, "the read")
+                .onErrorMap(error -> Problems.of(error, false))
+                .flatMap(latest -> revision != null && revision > latest
+                        ? Mono.error(
+                                Problem.at(ProblemType.REVISION_AHEAD, "revision", "the latest revision is " + latest))
+                        : change(replica, Commands.compact(revision == null ? latest : revision), timeout))
+                .map(Result::getRevision)
+                .timeout(timeout, late("the compaction"));
+    }
+
+    private static Result done(Replica replica, Command change, Result result) {
         return switch (result.getOutcome()) {
             case DONE -> result;
-            case CONDITION_FAILED -> throw Problem.precondition(result.getRevision());
+            case CONDITION_FAILED, NO_SESSION, SESSION_FULL, TOO_MANY_CHANGES ->
+                throw change.hasTransaction()
+                        ? TransactionAnswers.refusal(change.getTransaction(), result)
+                        : Problem.precondition(result.getRevision());
             case OVER_QUOTA ->
                 throw Problem.of(
                         ProblemType.QUOTA,

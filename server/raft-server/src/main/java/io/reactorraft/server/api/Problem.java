@@ -16,6 +16,7 @@ public final class Problem extends RuntimeException {
 
     private final ProblemType type;
     private final transient Details details;
+    private final @Nullable Integer condition;
 
     private record Details(
             boolean unknown,
@@ -26,9 +27,14 @@ public final class Problem extends RuntimeException {
             @Nullable String allow) {}
 
     private Problem(ProblemType type, String detail, Details details) {
+        this(type, detail, details, null);
+    }
+
+    private Problem(ProblemType type, String detail, Details details, @Nullable Integer condition) {
         super(detail, null, false, false);
         this.type = type;
         this.details = details;
+        this.condition = condition;
     }
 
     /** Nothing was changed. */
@@ -50,6 +56,15 @@ public final class Problem extends RuntimeException {
     public static Problem precondition(long revision) {
         String detail = revision == 0 ? "the key has no value" : "the key's last change is revision " + revision;
         return new Problem(ProblemType.PRECONDITION, detail, new Details(false, null, null, revision, null, null));
+    }
+
+    /** The condition of a transaction at this index failed. The revision is that of its key, or 0. */
+    static Problem conditionFailed(int index, String detail, long revision) {
+        return new Problem(
+                ProblemType.PRECONDITION,
+                detail,
+                new Details(false, "if[" + index + "]", null, revision, null, null),
+                index);
     }
 
     /** The request is wrong at {@code field} in a way that has a name of its own. */
@@ -124,6 +139,9 @@ public final class Problem extends RuntimeException {
         }
         if (type == ProblemType.NO_LEADER) {
             body.put("leader", details.leader);
+        }
+        if (condition != null) {
+            body.put("condition", condition);
         }
         if (details.revision != null) {
             body.put("revision", details.revision);

@@ -2,16 +2,17 @@ package io.reactorraft.server.api;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.Peer;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftStatus;
 import java.time.Duration;
 import java.util.List;
 import reactor.core.publisher.Mono;
 
 /**
- * Keeps the commands of the Java client out of the log while a member of an earlier release would halt at them.
+ * Keeps commands out of the log while a member of an earlier release would halt at them.
  *
- * <p>Those commands came with version 2 of the coordination. The leader begins that version once all members know it, and the version
- * never falls. So the store needs no version of its own.
+ * <p>The commands of the Java client came with version 2 of the coordination, and transactions with version 5. The leader begins a
+ * version once all members know it, and the version never falls. So the store needs no version of its own.
  */
 public final class RulesInForce {
 
@@ -19,6 +20,7 @@ public final class RulesInForce {
     public static final String PART = "coordination";
 
     private static final int SERVES_CLIENTS = 2;
+    private static final int HAS_TRANSACTIONS = 5;
 
     private RulesInForce() {}
 
@@ -38,6 +40,27 @@ public final class RulesInForce {
                 .onErrorMap(error -> Problems.of(error, false))
                 .doOnNext(index -> refuseEarlier(replica.node().status(), what, ifUntold))
                 .then();
+    }
+
+    /** Completes once all members know transactions, lifetimes and compaction. The first call that completes closes the way back to 0.5. */
+    static Mono<Void> requireTransactions(Replica replica, Duration timeout) {
+        return Mono.defer(() -> version(replica) >= HAS_TRANSACTIONS
+                ? Mono.empty()
+                : require(
+                                replica,
+                                "transactions, keys that end by themselves and compaction",
+                                ProblemType.NOT_READY,
+                                timeout)
+                        // A cluster that has just started gets a moment more.
+                        .onErrorComplete(
+                                error -> error instanceof Problem problem && problem.type() == ProblemType.NOT_READY)
+                        .then(replica.sessions().agreeOnTransactions())
+                        .onErrorMap(
+                                RaftException.Rejected.class,
+                                earlier -> Problem.of(ProblemType.UPGRADE_NEEDED, String.valueOf(earlier.getMessage())))
+                        .onErrorMap(
+                                error -> error instanceof RaftException.Overloaded busy && !busy.isDiskFull(),
+                                silent -> Problem.notReady(String.valueOf(silent.getMessage()))));
     }
 
     /** The version of the coordination that the group follows, as far as this member has applied. */

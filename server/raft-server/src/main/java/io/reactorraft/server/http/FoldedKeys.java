@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.store.StoreView;
+import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +26,11 @@ final class FoldedKeys {
             int slash = key.indexOf('/', prefixLength);
             String listed = slash < 0 ? key : key.substring(0, slash + 1);
             if (slash < 0) {
-                entries.addObject()
+                ObjectNode entry = entries.addObject()
                         .put("key", key)
                         .put("bytes", next.value().value().size())
                         .put("revision", next.value().revision());
+                Documents.withLifetime(entry, view.lifetime(next.key(), next.value()));
             } else {
                 entries.addObject().put("folder", listed);
             }

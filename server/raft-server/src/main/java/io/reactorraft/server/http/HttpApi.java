@@ -67,7 +67,7 @@ public final class HttpApi {
         HostCheck hosts = new HostCheck(settings.ownHosts(), !access.asksEverybody());
         return open(settings, gate, door, opened -> {
             List<Route> routes = new ArrayList<>(Probes.of(gate, metrics));
-            routes.add(new KeyValueRoutes(gate).route());
+            routes.addAll(new KeyValueRoutes(gate, door).routes());
             // Each stream ends by itself: one whose client has just left fails, and must not keep the others, or a
             // stop, from ending.
             Mono<Void> ending = opened.ending.asMono().publishOn(Schedulers.parallel());

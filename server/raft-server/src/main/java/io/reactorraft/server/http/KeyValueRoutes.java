@@ -1,26 +1,33 @@
 package io.reactorraft.server.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.store.Lifetime;
 import io.reactorraft.coordination.store.Versioned;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Condition;
 import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.api.Documents;
+import io.reactorraft.server.api.Fields;
+import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.TransactionDocument;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /v1/kv/{key}}: one key at a time. Conditions travel in the command and are judged where it is applied. */
-record KeyValueRoutes(Readiness gate) {
+/** Single keys, transactions and compaction. Conditions travel in the command and are judged where it is applied. */
+record KeyValueRoutes(Readiness gate, PortAccess door) {
 
     private static final String PREFIX = "/v1/kv/";
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
@@ -28,10 +35,16 @@ record KeyValueRoutes(Readiness gate) {
     /** The revision of the whole store that was read. It puts reads of different keys in order. */
     private static final String STORE_REVISION = "Store-Revision";
 
-    Route route() {
-        return new Route(PREFIX, Map.of("GET", this::get, "PUT", this::put, "DELETE", this::delete))
-                .with(Route.Trait.HEEDS_CONDITIONS)
-                .with(Route.Trait.KEYS);
+    /** Enough for the largest transaction in base64. */
+    private static final int MAX_TRANSACTION_BYTES = 2 << 20;
+
+    List<Route> routes() {
+        return List.of(
+                new Route(PREFIX, Map.of("GET", this::get, "PUT", this::put, "DELETE", this::delete))
+                        .with(Route.Trait.HEEDS_CONDITIONS)
+                        .with(Route.Trait.KEYS),
+                new Route("/v1/transactions", Map.of("POST", this::transact)).with(Route.Trait.KEYS),
+                new Route("/v1/compact", Map.of("POST", this::compact)));
     }
 
     private Mono<Answer> get(Exchange exchange) {
@@ -46,8 +59,9 @@ record KeyValueRoutes(Readiness gate) {
         return Operations.view(replica, at, exchange.remaining())
                 .map(view -> {
                     Versioned found = view.get(key);
-                    Answer answer =
-                            found == null ? Answer.problem(Operations.noValue(key)) : got(found, ifMatch, ifNoneMatch);
+                    Answer answer = found == null
+                            ? Answer.problem(Operations.noValue(key))
+                            : withLifetime(got(found, ifMatch, ifNoneMatch), view.lifetime(key.bytes(), found));
                     return answer.with(STORE_REVISION, Long.toString(view.revision()));
                 })
                 // Values that were read alone: the answer to a change must not be refused for want of room.
@@ -66,16 +80,28 @@ record KeyValueRoutes(Readiness gate) {
         return answer.with(HttpHeaderNames.ETAG, EntityTags.tag(revision));
     }
 
+    private static Answer withLifetime(Answer answer, @Nullable Lifetime lifetime) {
+        if (lifetime == null) {
+            return answer;
+        }
+        return lifetime.hasDeadline()
+                ? answer.with(
+                        "Key-Expires-At",
+                        Instant.ofEpochMilli(lifetime.deadlineMillis()).toString())
+                : answer.with("Key-Session", Long.toString(lifetime.session()));
+    }
+
     private Mono<Answer> put(Exchange exchange) {
         Replica replica = gate.pass();
         Key key = key(exchange);
-        exchange.query().only(Set.of());
+        Fields options = options(exchange, Set.of("ttl", "session", "lock", "fence"));
         Condition condition = Conditions.ofChange(exchange);
         String idempotencyKey = idempotencyKey(exchange);
         exchange.refuseHeader("Content-Range", "a value is replaced as a whole");
         refuseEncoded(exchange);
         return Body.read(exchange, "a value", Commands.MAX_VALUE_BYTES)
-                .map(value -> Operations.once(idempotencyKey, Commands.put(key, value, condition)))
+                .map(value -> TransactionDocument.withOptions(Commands.put(key, value, condition), options))
+                .map(put -> Operations.once(idempotencyKey, put))
                 .flatMap(command -> change(replica, command, exchange))
                 .map(result -> Answer.json(Documents.put(result))
                         .with(HttpHeaderNames.ETAG, EntityTags.tag(result.getRevision())));
@@ -84,15 +110,61 @@ record KeyValueRoutes(Readiness gate) {
     private Mono<Answer> delete(Exchange exchange) {
         Replica replica = gate.pass();
         Key key = key(exchange);
-        exchange.query().only(Set.of());
-        Command delete = Commands.delete(key, Conditions.ofChange(exchange));
+        Fields options = options(exchange, Set.of("lock", "fence"));
+        Command delete = TransactionDocument.withOptions(Commands.delete(key, Conditions.ofChange(exchange)), options);
         return change(replica, Operations.once(idempotencyKey(exchange), delete), exchange)
                 .map(result -> Answer.json(Documents.deleted(result)));
     }
 
+    /** The parameters of the query, as RSocket has them in its document. */
+    private static Fields options(Exchange exchange, Set<String> known) {
+        Query query = exchange.query();
+        query.only(known);
+        return new Fields(Json.object()
+                .put("ttl", query.one("ttl"))
+                .put("session", query.number("session", 1))
+                .put("lock", query.one("lock"))
+                .put("fence", query.number("fence", 1)));
+    }
+
+    private Mono<Answer> transact(Exchange exchange) {
+        Replica replica = exchange.pass(gate);
+        String idempotencyKey = idempotencyKey(exchange);
+        return JsonBody.read(exchange, "the document of a transaction", MAX_TRANSACTION_BYTES)
+                .map(body -> Operations.once(idempotencyKey, transaction(body)))
+                .flatMap(command -> change(replica, command, exchange))
+                .map(result -> Answer.json(Documents.transaction(result)));
+    }
+
+    private static Command transaction(JsonNode body) {
+        if (!body.isObject()) {
+            throw Problem.invalid("body", "must be an object with if and then");
+        }
+        JsonBody.only(body, "", List.of("if", "then"));
+        return TransactionDocument.read(new Fields(body));
+    }
+
+    private Mono<Answer> compact(Exchange exchange) {
+        Replica replica = gate.pass();
+        Query query = exchange.query();
+        query.only(Set.of("revision"));
+        Long revision = query.number("revision", 0);
+        JsonBody.refuseOtherPages(exchange);
+        // If a revision in the body were ignored, more would be forgotten than the caller wants.
+        return Body.read(exchange, "the body", MAX_TRANSACTION_BYTES)
+                .flatMap(body -> List.of("", "{}").contains(body.toStringUtf8().strip())
+                        ? Operations.compact(replica, revision, exchange.remaining())
+                        : Mono.error(Problem.invalid("body", "must be empty: give the revision in the query")))
+                .map(compacted -> Answer.json(Documents.compacted(compacted)));
+    }
+
     private Mono<Result> change(Replica replica, Command command, Exchange exchange) {
         return gate.afterFirstElection(exchange.remaining())
-                .then(Mono.defer(() -> Operations.change(replica, command, exchange.remaining())));
+                .then(Operations.checkSession(
+                        command,
+                        session -> new SessionAccess(door, exchange, replica.sessions(), session).mayOwnKeys(),
+                        exchange.remaining()))
+                .flatMap(checked -> Operations.change(replica, checked, exchange.remaining()));
     }
 
     private static Key key(Exchange exchange) {

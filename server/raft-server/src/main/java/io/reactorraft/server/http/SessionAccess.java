@@ -46,6 +46,14 @@ record SessionAccess(PortAccess door, Exchange exchange, ClientSessions sessions
                 : change;
     }
 
+    /** False if the session had to be looked up, and was not found. */
+    Mono<Boolean> mayOwnKeys() {
+        return isRestricted()
+                ? admitted(found -> Mono.just(new Answer(Outcome.DONE, session)))
+                        .map(answer -> answer.outcome() == Outcome.DONE)
+                : Mono.just(true);
+    }
+
     private boolean isRestricted() {
         return door.keepsSessionsApart() && !exchange.caller().role().allows(Role.ADMIN);
     }

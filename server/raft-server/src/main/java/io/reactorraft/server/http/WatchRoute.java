@@ -30,7 +30,7 @@ final class WatchRoute {
     private final AtomicReference<@Nullable Written> latest = new AtomicReference<>();
 
     /** An event that many watchers are told of is written down once. */
-    private record Written(Change change, ByteString event) {}
+    private record Written(WatchEvent.Changed changed, ByteString event) {}
 
     WatchRoute(Readiness gate, EventStream.Settings streams) {
         this.gate = gate;
@@ -69,7 +69,7 @@ final class WatchRoute {
 
     private ByteString event(WatchEvent event) {
         if (event instanceof WatchEvent.Changed changed) {
-            return written(changed.change());
+            return written(changed);
         }
         if (event instanceof WatchEvent.Bookmark bookmark) {
             return ByteString.copyFromUtf8("id: " + bookmark.revision() + "\n\n");
@@ -80,17 +80,18 @@ final class WatchRoute {
         throw new AssertionError("an event that nobody knows: " + event);
     }
 
-    private ByteString written(Change change) {
+    private ByteString written(WatchEvent.Changed changed) {
         Written known = latest.get();
-        if (known != null && known.change().equals(change)) {
+        if (known != null && known.changed().equals(changed)) {
             return known.event();
         }
+        Change change = changed.change();
         String head = "id: " + change.revision() + "\nevent: " + (change.isDelete() ? "delete" : "put") + "\n";
         ByteString parts =
-                ByteString.copyFromUtf8(head).concat(EventStream.event(Json.bytes(Documents.change(change))));
+                ByteString.copyFromUtf8(head).concat(EventStream.event(Json.bytes(Documents.change(changed))));
         // One array, which all watchers share: each would copy the parts.
         ByteString event = UnsafeByteOperations.unsafeWrap(parts.toByteArray());
-        latest.set(new Written(change, event));
+        latest.set(new Written(changed, event));
         return event;
     }
 }

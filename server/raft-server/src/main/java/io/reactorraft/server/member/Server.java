@@ -6,6 +6,7 @@ import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.serving.ClientSessions;
 import io.reactorraft.coordination.serving.ServedState;
+import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.coordination.store.proto.Command;
@@ -17,6 +18,7 @@ import io.reactorraft.server.access.Access;
 import io.reactorraft.server.access.CertificateExpiry;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.access.SecurityFiles.Waiver;
+import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.http.HttpApi;
@@ -102,6 +104,7 @@ public final class Server {
         this.closePeers = closePeers;
         this.metrics = new ServerMetrics(version, config.clusterId());
         this.access = new Access(config.ports().security(), metrics.security());
+        locks.serve(store);
     }
 
     /** Where a server listens for clients and for peers, once it started. */
@@ -135,6 +138,14 @@ public final class Server {
     private void run(Replica replica) {
         metrics.show(replica);
         gate.open(replica);
+        replica.sessions()
+                .keepExpiring(
+                        store,
+                        Mono.defer(() -> Operations.change(
+                                        replica,
+                                        Commands.expire(),
+                                        config.timing().requestTimeout()))
+                                .map(Result::getDeleted));
         checks.add(replica.node()
                 .readIndex(Consistency.LINEARIZABLE)
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, CATCH_UP))

@@ -28,6 +28,9 @@ record ClientCommands(ClientSessions sessions, SessionSecret secret, AtomicRefer
     record Proof(long session, SessionSecret secret) {}
 
     Mono<Result> propose(Command command) {
+        if (command.hasKeys()) { // the maps of clients are in the store
+            throw Problem.invalid("command", "is none that a client may propose");
+        }
         return switch (command.getChangeCase()) {
             case OPEN -> sessions.backend().propose(opening(command.getOpen()));
             case BEAT -> ofSession(command.getBeat().getSession(), command);

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.store.Versioned;
 import io.reactorraft.coordination.store.WatchEvent;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Condition;
@@ -18,10 +19,13 @@ import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.TransactionDocument;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -31,6 +35,16 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
     /** A page of a range has at most so many bytes of keys and values, or one entry. */
     static final long MAX_PAGE_BYTES = 256 << 10;
 
+    private static final Set<String> OF_A_PUT =
+            fieldsOfAWrite("key", "value", "ifMatch", "ifNoneMatch", "ttl", "session", "secret", "lock", "fence");
+    private static final Set<String> OF_A_DELETE = fieldsOfAWrite("key", "ifMatch", "lock", "fence");
+    private static final Set<String> OF_A_TRANSACTION = fieldsOfAWrite("if", "then", "secret");
+
+    private static Set<String> fieldsOfAWrite(String... own) {
+        return Stream.concat(Stream.of(own), Stream.of("idempotencyKey", "writer", "number", "settled"))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     List<Route> routes() {
         DataFormat data = client.data();
         return List.of(
@@ -39,6 +53,8 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
                 Route.single("kv.put", Role.WRITE, data, this::put),
                 Route.single("kv.delete", Role.WRITE, data, this::delete),
                 Route.single("kv.range", Role.READ, data, this::range),
+                Route.single("kv.transaction", Role.WRITE, data, this::transact),
+                new Route.Single("kv.compact", Role.ADMIN, this::compact),
                 Route.single("writer.open", Role.WRITE, data, this::openWriter),
                 Route.single("writer.close", Role.WRITE, data, this::closeWriter));
     }
@@ -59,7 +75,7 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
         ObjectNode body = Json.object();
         if (event instanceof WatchEvent.Changed changed) {
             body.put("event", changed.change().isDelete() ? "delete" : "put");
-            body.setAll(Documents.change(changed.change()));
+            body.setAll(Documents.change(changed));
         } else if (event instanceof WatchEvent.Bookmark bookmark) {
             body.put("event", "bookmark");
             body.put("revision", bookmark.revision());
@@ -74,8 +90,13 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
         Replica replica = gate.pass();
         request.only(Set.of("key", "consistency", "revision"));
         Key key = key(request);
-        return paced(Operations.get(replica, key, at(request), timeout))
-                .map(found -> Documents.entry(key.bytes(), found, found.revision()));
+        return paced(Operations.view(replica, at(request), timeout)).map(view -> {
+            Versioned found = view.get(key);
+            if (found == null) {
+                throw Operations.noValue(key);
+            }
+            return Documents.entry(view, key.bytes(), found);
+        });
     }
 
     /** A client with many reads under way must not be cut off for the answers that wait for it. It would only ask for them again. */
@@ -96,7 +117,7 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
         ByteString after = last == null ? null : ByteString.copyFromUtf8(last);
         int limit = Operations.pageLimit(request.number("limit", 1));
         return paced(Operations.view(replica, at(request), timeout))
-                .map(view -> Documents.page(view.revision(), view.range(prefix, after, limit, MAX_PAGE_BYTES)));
+                .map(view -> Documents.page(view, view.range(prefix, after, limit, MAX_PAGE_BYTES)));
     }
 
     /** The Java clients of 0.4 and 0.5 learn the revision from this very request, whose prefix no key has. */
@@ -108,25 +129,50 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
 
     private Mono<ObjectNode> put(Request request) {
         Replica replica = gate.pass();
-        request.only(Set.of("key", "value", "ifMatch", "ifNoneMatch", "idempotencyKey", "writer", "number", "settled"));
+        request.only(OF_A_PUT);
         ByteString value = UnsafeByteOperations.unsafeWrap(request.bytes("value", Commands.MAX_VALUE_BYTES));
         Command put = Commands.put(key(request), value, condition(request));
-        return once(replica, request, put).map(Documents::put);
+        return write(replica, request, TransactionDocument.withOptions(put, request))
+                .map(Documents::put);
     }
 
     private Mono<ObjectNode> delete(Request request) {
         Replica replica = gate.pass();
-        request.only(Set.of("key", "ifMatch", "idempotencyKey", "writer", "number", "settled"));
+        request.only(OF_A_DELETE);
         Command delete = Commands.delete(key(request), condition(request));
-        return once(replica, request, delete).map(Documents::deleted);
+        return write(replica, request, TransactionDocument.withOptions(delete, request))
+                .map(Documents::deleted);
+    }
+
+    private Mono<ObjectNode> transact(Request request) {
+        Replica replica = gate.pass();
+        request.only(OF_A_TRANSACTION);
+        return write(replica, request, TransactionDocument.read(request)).map(Documents::transaction);
+    }
+
+    private Mono<byte[]> compact(Call call) {
+        Replica replica = gate.pass();
+        Request request = Request.of(call, client.data());
+        request.only(Set.of("revision"));
+        client.access().requireAdministrator("kv.compact", call.metadata().token()); // for the line in the log
+        return Operations.compact(replica, request.number("revision", 0), timeout)
+                .map(Documents::compacted)
+                .map(request.format()::bytes);
     }
 
     private static Key key(Request request) {
-        String key = request.text("key");
-        if (key == null) {
-            throw Problem.invalid("key", "is missing");
-        }
-        return Operations.key(ByteString.copyFromUtf8(key));
+        return Operations.key(ByteString.copyFromUtf8(request.requiredText("key")));
+    }
+
+    /** Only the client that has opened a session may tie keys to the session. */
+    private Mono<Result> write(Replica replica, Request request, Command change) {
+        return Operations.checkSession(
+                        change,
+                        session -> SessionSecret.of(
+                                        ByteString.copyFrom(request.bytes("secret", Commands.MAX_VALUE_BYTES)))
+                                .owns(replica.sessions(), session),
+                        timeout)
+                .flatMap(checked -> once(replica, request, checked));
     }
 
     /** Makes the change once, if the request has a number or an idempotency key. */

@@ -13,7 +13,7 @@ sealed interface Route {
 
     Role role();
 
-    /** A request-response. It needs the role write exactly if it may change something. */
+    /** A request-response. It needs at least the role write exactly if it may change something. */
     record Single(String name, Role role, Function<Call, Mono<byte[]>> answer) implements Route {}
 
     /** A request-stream, which never changes anything. */

@@ -80,7 +80,7 @@ final class Routes implements RSocket {
                         throw Problem.invalid("route", "is a request-stream");
                     }
                     return Mono.defer(() -> route.answer().apply(call))
-                            .onErrorMap(error -> failure(error, route.role() == Role.WRITE))
+                            .onErrorMap(error -> failure(error, route.role().allows(Role.WRITE)))
                             .map(DefaultPayload::create)
                             .contextWrite(context ->
                                     TraceParent.addTo(context, call.metadata().traces()));

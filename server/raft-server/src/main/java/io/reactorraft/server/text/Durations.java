@@ -1,5 +1,6 @@
 package io.reactorraft.server.text;
 
+import io.reactorraft.coordination.store.Transactions;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -22,9 +23,18 @@ public final class Durations {
 
     /** Reads a duration. Any other text is an {@link IllegalArgumentException}, which shows it and says what to write. */
     public static Duration parse(String text) {
+        return parse(text, SHORTEST, LONGEST, "1ms and 24h");
+    }
+
+    /** As {@link #parse(String)}, for the time to live of a key. */
+    public static Duration parseTimeToLive(String text) {
+        return parse(text, Transactions.MIN_TTL, Transactions.MAX_TTL, "1s and 365d");
+    }
+
+    private static Duration parse(String text, Duration shortest, Duration longest, String range) {
         Duration duration = read(text);
-        if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(LONGEST) > 0) {
-            throw SettingText.refused(text, "is not between 1ms and 24h");
+        if (duration.compareTo(shortest) < 0 || duration.compareTo(longest) > 0) {
+            throw SettingText.refused(text, "is not between " + range);
         }
         if (duration.toNanosPart() % SHORTEST.toNanos() != 0) {
             throw SettingText.refused(text, "is not a whole number of milliseconds");

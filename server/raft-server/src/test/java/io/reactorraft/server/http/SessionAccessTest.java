@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Who may use whose session, and what the log says of it. */
 class SessionAccessTest {
     private static final String TOKENS =
-            "bills write billing\nbills-too write billing\nreports write reporting\nadministers admin night-shift\n";
+            "bills write billing\nbills-too write billing\nreports write reporting\nadministers admin night-shift\nreads read\n";
 
     @TempDir
     private Path directory;
@@ -110,6 +111,26 @@ class SessionAccessTest {
             http.delete("/v1/sessions/" + holds);
 
             assertThat(lines()).singleElement().asString().contains("session " + holds, "by somebody without a token");
+        }
+    }
+
+    @Test
+    void rolesAndOwnSessionsGuardKeysToo() throws IOException {
+        try (HttpFixture http = guarded(true)) {
+            long session = holding(http, "bills");
+            String key = "/v1/kv/a?session=" + session;
+            String[] once = {"Authorization", "Bearer bills", "Idempotency-Key", new UUID(1, 1).toString()};
+
+            send(http, "PUT", key, "reports").isProblem(403, "forbidden", "no");
+            send(http, "POST", "/v1/transactions", "reads").isProblem(403, "forbidden", "no");
+            send(http, "POST", "/v1/compact", "bills").isProblem(403, "forbidden", "no");
+            assertThat(http.put(key, "1", once).status()).isEqualTo(200);
+
+            send(http, "DELETE", "/v1/sessions/" + session, "bills");
+            send(http, "PUT", key, "bills").isProblem(410, "session-ended", "no");
+            assertThat(http.put(key, "1", once).status())
+                    .as("a retry gets the first answer")
+                    .isEqualTo(200);
         }
     }
 

@@ -70,6 +70,7 @@ public final class FakeNode implements RaftNode<Command, Result> {
 
     public FakeNode(KeyValueStore store) {
         this(store, new ServedState());
+        locks.serve(store);
     }
 
     FakeNode(KeyValueStore store, ServedState locks) {

@@ -26,6 +26,7 @@ import io.reactorraft.coordination.proto.InstancesQuery;
 import io.reactorraft.coordination.proto.JobBegin;
 import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.JobFinish;
+import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Listening;
 import io.reactorraft.coordination.proto.Open;
@@ -59,12 +60,15 @@ import io.rsocket.metadata.WellKnownMimeType;
 import io.rsocket.transport.netty.client.TcpClientTransport;
 import io.rsocket.util.DefaultPayload;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -309,6 +313,34 @@ class CoordinationRoutesTest {
                 .thenCancel()
                 .verify(SOON);
         assertThat(follow(HOLDER).retry().blockFirst(SOON)).isNotNull();
+    }
+
+    @Test
+    void rolesAndSecretsGuardKeys() {
+        long alice = open("alice", ALICE);
+        Function<ByteString, String> put = secret -> "{'key':'a','value':'','session':%d,'secret':'%s'}"
+                .formatted(alice, Base64.getEncoder().encodeToString(secret.toByteArray()));
+
+        refused(() -> document("kv.put", put.apply(BOB)), "forbidden");
+        refused(() -> document("kv.compact", "{}"), "forbidden");
+        refused(
+                () -> propose(
+                        beat(alice).toBuilder()
+                                .setKeys(KeyCommand.newBuilder().setWanted(true))
+                                .build(),
+                        ALICE),
+                "invalid");
+        document("kv.put", put.apply(ALICE));
+        token = "reads";
+        refused(() -> document("kv.transaction", "{'then':[{'delete':'a'}]}"), "forbidden");
+        assertThat(document("kv.get", "{'key':'a'}")).contains("\"session\":" + alice);
+    }
+
+    private String document(String route, String json) {
+        return requireNonNull(
+                client.requestResponse(payload(route, json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)))
+                        .map(Payload::getDataUtf8)
+                        .block(SOON));
     }
 
     private static void refused(Runnable request, String problem) {

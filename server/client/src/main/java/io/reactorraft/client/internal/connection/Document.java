@@ -65,7 +65,7 @@ public final class Document {
         return objects.toArray(Document[]::new);
     }
 
-    /** Sets a field to a text, a number or bytes. Null removes the field. */
+    /** Sets a field to a text, a number, a flag, bytes or an array of documents. Null removes the field. */
     public Document with(String name, @Nullable Object value) {
         fields.compute(name, (same, before) -> value);
         return this;
@@ -74,15 +74,31 @@ public final class Document {
     public byte[] toJson() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json = JSON.createGenerator(bytes)) {
-            json.writeStartObject();
-            for (Map.Entry<String, Object> field : fields.entrySet()) {
-                json.writePOJOField(field.getKey(), field.getValue());
-            }
-            json.writeEndObject();
+            writeTo(json);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
         return bytes.toByteArray();
+    }
+
+    private void writeTo(JsonGenerator json) throws IOException {
+        json.writeStartObject();
+        for (Map.Entry<String, Object> field : fields.entrySet()) {
+            if (field.getValue() instanceof Document[] objects) {
+                json.writeArrayFieldStart(field.getKey());
+                for (Document object : objects) {
+                    object.writeTo(json);
+                }
+                json.writeEndArray();
+            } else {
+                json.writePOJOField(field.getKey(), field.getValue());
+            }
+        }
+        json.writeEndObject();
+    }
+
+    public boolean has(String name) {
+        return fields.containsKey(name);
     }
 
     public Optional<String> findText(String name) {

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Predicate;
+import reactor.core.publisher.Mono;
 
 /** Why one try failed: a server's problem document, or a fault of the connection. Callers see {@link #toError} instead. */
 public final class Failure extends RuntimeException {
@@ -13,6 +14,7 @@ public final class Failure extends RuntimeException {
     public static final String PRECONDITION = "precondition";
     public static final String UPGRADE_NEEDED = "upgrade-needed";
     public static final String WRITER_ENDED = "writer-ended";
+    public static final String SESSION_ENDED = "session-ended";
     public static final String NO_LEADER = "no-leader";
     public static final String FOREIGN = "foreign";
     public static final String UNANSWERED = "unanswered";
@@ -95,6 +97,11 @@ public final class Failure extends RuntimeException {
         return new Failure(UPGRADE_NEEDED, detail, false, new Document());
     }
 
+    /** For routes that answer {@link #NOT_FOUND} only if the server does not have them. */
+    public static <T> Mono<T> ifRouteIsMissing(Mono<T> answer, String route, ServerAddress server) {
+        return answer.onErrorMap(ofType(NOT_FOUND), missing -> needsUpgrade(route, server));
+    }
+
     /** Reads the error with which a server has answered. */
     static Failure answered(String text, boolean unknown) {
         try {
@@ -135,6 +142,11 @@ public final class Failure extends RuntimeException {
     /** Of the key whose condition failed. */
     public long revision() {
         return problem.number("revision");
+    }
+
+    /** The index of the condition of a transaction that failed. */
+    public int condition() {
+        return (int) problem.number("condition");
     }
 
     public String detail() {

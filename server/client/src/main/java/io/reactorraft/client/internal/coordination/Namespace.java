@@ -14,7 +14,7 @@ public final class Namespace {
     }
 
     /** The namespace and a slash. No prefix begins with another. */
-    String prefix() {
+    public String prefix() {
         return prefix;
     }
 
@@ -24,9 +24,12 @@ public final class Namespace {
         if (plain.isEmpty()) {
             return "%";
         }
-        return plain.equals(".") || plain.equals("..")
-                ? plain.replace(".", "%2E")
-                : plain.replace("%", "%25").replace("/", "%2F");
+        return plain.equals(".") || plain.equals("..") ? plain.replace(".", "%2E") : escapeCharacters(plain);
+    }
+
+    /** The beginning of all segments whose text begins so, but for the texts "." and "..", which are escaped as a whole. */
+    static String escapeCharacters(String text) {
+        return text.replace("%", "%25").replace("/", "%2F");
     }
 
     static String unescape(String segment) {

@@ -41,17 +41,23 @@ public final class RemoteBackend implements Backend {
     private final MapStore maps;
 
     /** Ties the sessions to this client, also without tokens and across their renewal. */
-    private final ByteString secret = ByteString.copyFrom(Entropy.bytes(SECRET_BYTES));
+    private final ByteString secret;
 
     private final List<Supplier<Mono<Void>>> lastWork = new CopyOnWriteArrayList<>();
     private volatile @Nullable String sessionFailure;
 
-    public RemoteBackend(String id, Namespace namespace, Connections connections, Calls calls, MapStore maps) {
+    public RemoteBackend(
+            String id, Namespace namespace, Connections connections, Calls calls, MapStore maps, ByteString secret) {
         this.id = id;
         this.namespace = namespace;
         this.connections = connections;
         this.calls = calls;
         this.maps = maps;
+        this.secret = secret;
+    }
+
+    public static ByteString newSecret() {
+        return ByteString.copyFrom(Entropy.bytes(SECRET_BYTES));
     }
 
     @Override

@@ -5,20 +5,28 @@ import io.reactorraft.Codec;
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.client.Change;
+import io.reactorraft.client.Commit;
 import io.reactorraft.client.KeyValue;
 import io.reactorraft.client.Keys;
 import io.reactorraft.client.Written;
+import io.reactorraft.client.internal.calls.Call;
 import io.reactorraft.client.internal.calls.Calls;
 import io.reactorraft.client.internal.connection.Document;
 import io.reactorraft.client.internal.connection.Failure;
+import io.reactorraft.coordination.Coordination;
+import io.reactorraft.coordination.RemoteCoordination;
+import io.reactorraft.coordination.Transaction;
+import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.store.Commands;
 import io.reactorraft.coordination.store.Key;
+import io.reactorraft.coordination.store.Versioned;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -31,21 +39,38 @@ public final class RemoteKeys<V> implements Keys<V> {
 
     private final Calls calls;
     private final Writes writes;
+    private final RemoteTransactions transactions;
+    private final Supplier<Coordination> coordination;
     private final Codec<V> codec;
 
-    public RemoteKeys(Calls calls, Writes writes, Codec<V> codec) {
+    /** @param coordination is asked for only when a key is registered, because it opens a session */
+    public RemoteKeys(
+            Calls calls, RemoteTransactions transactions, Supplier<Coordination> coordination, Codec<V> codec) {
         this.calls = calls;
-        this.writes = writes;
+        this.writes = transactions.writes();
+        this.transactions = transactions;
+        this.coordination = coordination;
         this.codec = codec;
     }
 
     @Override
     public Mono<KeyValue<V>> get(String key, Consistency consistency) {
+        return read(key, consistency).map(this::entry);
+    }
+
+    /** As {@link MapStore#get}. */
+    public Mono<MapStore.Found> find(String key) {
+        return read(key, Consistency.LINEARIZABLE)
+                .map(entry -> new MapStore.Found(
+                        new Versioned(entry.bytes("value"), entry.number("revision")),
+                        entry.has("expiresAt") || entry.has("session")));
+    }
+
+    private Mono<Document> read(String key, Consistency consistency) {
         return Mono.fromSupplier(() ->
                         request(key).with("consistency", consistency.name().toLowerCase(Locale.ROOT)))
                 .flatMap(request -> calls.read(connection ->
-                        connection.request("kv.get", request).onErrorComplete(Failure.ofType(Failure.NOT_FOUND))))
-                .map(this::entry);
+                        connection.request("kv.get", request).onErrorComplete(Failure.ofType(Failure.NOT_FOUND))));
     }
 
     @Override
@@ -104,6 +129,28 @@ public final class RemoteKeys<V> implements Keys<V> {
     }
 
     @Override
+    public Transaction<V> transaction() {
+        return RemoteCoordination.transaction(transactions, codec);
+    }
+
+    @Override
+    public Flux<Long> register(String key, V value) {
+        return Flux.defer(() -> RemoteCoordination.register(coordination.get(), transactions, key, value, codec));
+    }
+
+    @Override
+    public Mono<Long> compact() {
+        return calls.inTurn(
+                        Call.Effect.REPEATABLE,
+                        0,
+                        (connection, call) -> Failure.ifRouteIsMissing(
+                                call.sending(connection.request("kv.compact", new Document())),
+                                "kv.compact",
+                                connection.address()))
+                .map(answer -> answer.number("compactedRevision"));
+    }
+
+    @Override
     public Mono<Long> revision() {
         return page(Key.UNUSED_PREFIX, null, null).map(page -> page.number("revision"));
     }
@@ -152,22 +199,44 @@ public final class RemoteKeys<V> implements Keys<V> {
 
     @Override
     public Flux<Change<V>> watch(String prefix) {
-        return changes(prefix, Watch.FROM_NOW_ON);
+        return events(prefix, Watch.FROM_NOW_ON).map(this::change);
     }
 
     @Override
     public Flux<Change<V>> watch(String prefix, long from) {
         requireRevision(from, 1);
-        return changes(prefix, from);
+        return events(prefix, from).map(this::change);
     }
 
-    private Flux<Change<V>> changes(String prefix, long from) {
-        return Flux.defer(() -> calls.watch(new Watch(requirePrefix(prefix), from)::on))
-                .map(change -> {
-                    ByteString value = change.value();
-                    return new Change<>(
-                            change.key(), value == null ? null : decode(change.key(), value), change.revision());
-                });
+    @Override
+    public Flux<Commit<V>> commits(String prefix) {
+        return together(events(prefix, Watch.FROM_NOW_ON));
+    }
+
+    @Override
+    public Flux<Commit<V>> commits(String prefix, long from) {
+        requireRevision(from, 1);
+        return together(events(prefix, from));
+    }
+
+    private Flux<Commit<V>> together(Flux<Watch.Event> events) {
+        return events.bufferUntil(event -> !event.more()).handle((all, commits) -> {
+            Watch.Event last = all.get(all.size() - 1);
+            if (!last.more()) { // else the client was closed in the middle of a transaction
+                commits.next(new Commit<>(
+                        all.stream().map(this::change).toList(), last.change().revision(), last.cause()));
+            }
+        });
+    }
+
+    private Flux<Watch.Event> events(String prefix, long from) {
+        return Flux.defer(() -> calls.watch(new Watch(requirePrefix(prefix), from)::on));
+    }
+
+    private Change<V> change(Watch.Event event) {
+        Change<ByteString> change = event.change();
+        ByteString value = change.value();
+        return new Change<>(change.key(), value == null ? null : decode(change.key(), value), change.revision());
     }
 
     private KeyValue<V> entry(Document entry) {

@@ -5,6 +5,7 @@ import io.reactorraft.client.Change;
 import io.reactorraft.client.RevisionUnavailableException;
 import io.reactorraft.client.internal.connection.Connection;
 import io.reactorraft.client.internal.connection.Document;
+import io.reactorraft.coordination.ChangeCause;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.SynchronousSink;
@@ -18,13 +19,16 @@ final class Watch {
     private volatile long next;
     private volatile @Nullable Integer era;
 
+    /** @param more whether the next event belongs to the same transaction */
+    record Event(Change<ByteString> change, ChangeCause cause, boolean more) {}
+
     Watch(String prefix, long from) {
         this.prefix = prefix;
         this.next = from;
     }
 
     /** The changes that this server tells. A queue that follows must outlast this stream, or {@link #next} would pass unseen changes. */
-    Flux<Change<ByteString>> on(Connection connection) {
+    Flux<Event> on(Connection connection) {
         Integer before = era;
         if (before != null && before != connection.era()) {
             return Flux.error(
@@ -36,7 +40,7 @@ final class Watch {
         return connection.stream("watch", request).handle(this::follow);
     }
 
-    private void follow(Document event, SynchronousSink<Change<ByteString>> changes) {
+    private void follow(Document event, SynchronousSink<Event> changes) {
         String kind = event.text("event");
         if (kind.equals("bookmark")) {
             next = Math.max(next, event.number("revision") + 1);
@@ -45,7 +49,17 @@ final class Watch {
         } else if (kind.equals("put") || kind.equals("delete")) {
             long revision = event.number("revision");
             next = revision + 1;
-            changes.next(new Change<>(event.text("key"), kind.equals("put") ? event.bytes("value") : null, revision));
+            ByteString value = kind.equals("put") ? event.bytes("value") : null;
+            changes.next(
+                    new Event(new Change<>(event.text("key"), value, revision), causeOf(event), event.isTrue("more")));
         }
+    }
+
+    private static ChangeCause causeOf(Document event) {
+        return switch (event.findText("cause").orElse("")) {
+            case "expired" -> ChangeCause.EXPIRED;
+            case "session-ended" -> ChangeCause.SESSION_ENDED;
+            default -> ChangeCause.WRITTEN;
+        };
     }
 }

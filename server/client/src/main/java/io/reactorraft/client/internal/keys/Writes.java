@@ -54,6 +54,7 @@ public final class Writes {
             return marked(connection)
                     .flatMap(json -> call.sending(connection.request(route, json)))
                     .map(Document::parse)
+                    .as(answer -> Failure.ifRouteIsMissing(answer, route, connection.address()))
                     .onErrorMap(Failure.ofType(Failure.WRITER_ENDED), ended -> writerEnded(call, ended));
         }
 

@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Entry;
+import io.reactorraft.coordination.MapChange;
 import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.coordination.Transaction;
+import io.reactorraft.coordination.TransactionResult;
 import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.store.Versioned;
 import java.util.Map;
@@ -23,8 +26,15 @@ public final class LocalMap<V> implements SharedMap<V> {
     private final MapStore store;
     private final Scheduler signals;
     private final UpdateQueues updates;
+    private final Registrations registrations;
 
-    public LocalMap(String prefix, Codec<V> codec, MapStore store, Scheduler signals, UpdateQueues updates) {
+    public LocalMap(
+            String prefix,
+            Codec<V> codec,
+            MapStore store,
+            Scheduler signals,
+            UpdateQueues updates,
+            Registrations registrations) {
         if (prefix.indexOf(MapStore.SEPARATOR) >= 0) {
             throw new IllegalArgumentException("the prefix of a map has a character 0");
         }
@@ -33,11 +43,12 @@ public final class LocalMap<V> implements SharedMap<V> {
         this.store = store;
         this.signals = signals;
         this.updates = updates;
+        this.registrations = registrations;
     }
 
     @Override
     public Mono<Entry<V>> get(String key) {
-        return stored(key).map(stored -> decode(key, stored));
+        return stored(key).map(found -> decode(key, found.value()));
     }
 
     @Override
@@ -66,16 +77,31 @@ public final class LocalMap<V> implements SharedMap<V> {
                 .map(Optional::of)
                 .defaultIfEmpty(Optional.empty())
                 .flatMap(stored -> {
-                    Entry<V> before = stored.map(found -> decode(key, found)).orElse(null);
+                    Entry<V> before =
+                            stored.map(found -> decode(key, found.value())).orElse(null);
                     V next = change.apply(before == null ? null : before.value());
-                    if (stored.map(Versioned::value)
+                    if (stored.map(found -> found.value().value())
                             .equals(Optional.ofNullable(next).map(this::encode))) {
                         return Mono.just(Optional.ofNullable(before));
                     }
-                    return propose(key, next, before == null ? 0L : (Long) before.revision())
+                    return replace(key, next, stored.orElse(null))
                             .doOnError(RaftException.class, failWaiting)
                             .map(revision -> Optional.ofNullable(next).map(value -> new Entry<>(value, revision)));
                 });
+    }
+
+    /** Only a key with a lifetime needs a transaction. All other updates work beside members of earlier releases. */
+    private Mono<Long> replace(String key, @Nullable V value, MapStore.@Nullable Found before) {
+        long revision = before == null ? 0 : before.value().revision();
+        if (value == null || before == null || !before.hasLifetime()) {
+            return propose(key, value, revision);
+        }
+        return transaction()
+                .ifRevision(key, revision)
+                .putKeepingLifetime(key, value)
+                .commit()
+                .filter(TransactionResult::applied)
+                .map(TransactionResult::revision);
     }
 
     private Mono<Long> propose(String key, @Nullable V value, @Nullable Long revision) {
@@ -94,7 +120,30 @@ public final class LocalMap<V> implements SharedMap<V> {
         });
     }
 
-    private Mono<Versioned> stored(String key) {
+    @Override
+    public Transaction<V> transaction() {
+        return new TransactionBuilder<>(codec, new MapWriter(store, prefix));
+    }
+
+    @Override
+    public Flux<Long> register(String key, V value) {
+        return registrations.register(new MapWriter(store, prefix), key, value, codec);
+    }
+
+    @Override
+    public Flux<MapChange<V>> changes() {
+        return Flux.defer(() -> {
+            ChangeBacklog<V> backlog = new ChangeBacklog<>(ByteString.copyFromUtf8(prefix), this::decode);
+            return store.updates(prefix)
+                    .doOnNext(backlog::add)
+                    .map(update -> true)
+                    .onBackpressureLatest()
+                    .publishOn(signals, 1)
+                    .concatMap(news -> backlog.take());
+        });
+    }
+
+    private Mono<MapStore.Found> stored(String key) {
         return store.get(prefix + key);
     }
 

@@ -5,6 +5,8 @@ import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,4 +43,14 @@ public interface Group {
 
     /** Runs a query on the apply thread. Errors: as {@link io.reactorraft.RaftNode#read}. */
     <T> Mono<T> read(Consistency consistency, Function<CoordinationState, ? extends @Nullable T> query);
+
+    /** As {@link io.reactorraft.RaftPart#time}. */
+    default Mono<Instant> time() {
+        return Mono.fromSupplier(Instant::now);
+    }
+
+    /** The members that keep the group from the rules that this member wants. */
+    default Holdup holdup() {
+        return new Holdup(List.of(), List.of());
+    }
 }

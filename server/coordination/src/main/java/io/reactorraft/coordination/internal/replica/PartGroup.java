@@ -12,6 +12,7 @@ import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.spi.Tracing;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -104,5 +105,15 @@ public final class PartGroup implements Group {
     public Optional<Duration> onlyGroupFor() {
         return node.selfManaged()
                 .map(group -> group.hasAllClaims() ? EVER : group.onlyGroupFor().orElse(Duration.ZERO));
+    }
+
+    @Override
+    public Mono<Instant> time() {
+        return part.time();
+    }
+
+    @Override
+    public Holdup holdup() {
+        return Holdup.of(node.status());
     }
 }

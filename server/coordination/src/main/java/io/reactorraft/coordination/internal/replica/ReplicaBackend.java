@@ -1,6 +1,5 @@
 package io.reactorraft.coordination.internal.replica;
 
-import com.google.protobuf.ByteString;
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.backend.MapStore;
@@ -10,30 +9,33 @@ import io.reactorraft.coordination.internal.state.StateListener;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Answer;
 import io.reactorraft.coordination.proto.Command;
-import io.reactorraft.coordination.proto.Put;
+import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Query;
 import io.reactorraft.coordination.proto.Result;
-import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.SessionNews;
-import io.reactorraft.coordination.store.SortedTree;
-import io.reactorraft.coordination.store.Versioned;
-import java.nio.charset.StandardCharsets;
+import io.reactorraft.coordination.store.proto.Expire;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** The replica of this process as a backend: for the process itself, or for the clients of a server. Make one for each node. */
-public final class ReplicaBackend implements Backend, MapStore {
+public final class ReplicaBackend implements Backend {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaBackend.class);
+
     private final Group group;
     private final SessionFeeds feeds;
     private final Views views;
+    private final Workers workers;
+    private final ReplicaMaps maps;
     private final Attachment attachment;
     private final Sinks.Empty<Void> ready = Sinks.empty();
 
@@ -45,16 +47,36 @@ public final class ReplicaBackend implements Backend, MapStore {
         this.group = group;
         this.feeds = new SessionFeeds(group, workers);
         this.views = new Views(group, workers);
+        this.workers = workers;
+        this.maps = new ReplicaMaps(group, views, new MapFeeds(group, workers), new KeyRules(group, workers));
         // The owner is told first, so the views show a loss only after the owner knows of it.
-        List<StateListener> listeners =
-                Stream.concat(Stream.of(feeds, views), Stream.of(others)).toList();
+        List<StateListener> listeners = Stream.concat(Stream.of(feeds, views, maps.feeds()), Stream.of(others))
+                .toList();
         this.attachment = new Attachment(group, workers, sessionTime, listeners);
     }
 
     /** Does nothing until the node runs, and ends with the node. */
     public ReplicaBackend start() {
         attachment.start(ready::tryEmitEmpty, () -> {});
+        keepExpiring(
+                maps.feeds()::firstDeadlineMillis,
+                maps.rules()
+                        .propose(KeyCommand.newBuilder().setExpire(Expire.getDefaultInstance()))
+                        .map(result -> result.getDeleted()));
         return this;
+    }
+
+    /** Deletes the due keys of a table, as {@link KeyExpiry} says, until the node ends. */
+    public void keepExpiring(LongSupplier firstDeadlineMillis, Mono<Integer> expire) {
+        ready().then(new KeyExpiry(group, workers, firstDeadlineMillis, expire).run())
+                .takeUntilOther(ended())
+                .subscribe(
+                        nothing -> {}, error -> LOG.error("{} no longer deletes the keys that are due", id(), error));
+    }
+
+    /** As {@link KeyRules#agree}. */
+    public Mono<Void> agreeOnTransactions() {
+        return maps.rules().agree();
     }
 
     /** Begins to listen now, for a request that does not wait until the node has caught up. */
@@ -125,31 +147,6 @@ public final class ReplicaBackend implements Backend, MapStore {
 
     @Override
     public MapStore maps() {
-        return this;
-    }
-
-    @Override
-    public Mono<Versioned> get(String key) {
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        return group.read(Consistency.LINEARIZABLE, state -> state.entries().get(bytes));
-    }
-
-    @Override
-    public Mono<Long> put(String key, @Nullable ByteString value, @Nullable Long revision) {
-        Put.Builder put = Put.newBuilder().setKey(key);
-        if (value != null) {
-            put.setValue(value);
-        }
-        if (revision != null) {
-            put.setRevision(revision);
-        }
-        return group.propose(Command.newBuilder().setPut(put).build())
-                .filter(result -> result.getOutcome() != Outcome.CHANGED)
-                .map(Result::getNumber);
-    }
-
-    @Override
-    public Flux<SortedTree> follow(String prefix) {
-        return views.ofMap(prefix);
+        return maps;
     }
 }

@@ -95,9 +95,6 @@ final class SessionFeeds implements StateListener {
     }
 
     @Override
-    public void changed() {}
-
-    @Override
     public void replaced(CoordinationState state) {
         replica = state;
         sessions.followed().forEach(session -> recall(session, state, news -> sessions.tell(session, news)));

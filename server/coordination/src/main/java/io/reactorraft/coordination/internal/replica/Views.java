@@ -2,12 +2,12 @@ package io.reactorraft.coordination.internal.replica;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Consistency;
-import io.reactorraft.coordination.backend.MapStore;
 import io.reactorraft.coordination.internal.state.CoordinationState;
-import io.reactorraft.coordination.internal.state.LockTable.Request;
 import io.reactorraft.coordination.internal.state.StateListener;
 import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.store.Change;
 import io.reactorraft.coordination.store.SortedTree;
+import java.util.List;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
@@ -78,12 +78,6 @@ final class Views implements StateListener {
     }
 
     @Override
-    public void granted(Request request, long fence) {}
-
-    @Override
-    public void ended(long session) {}
-
-    @Override
     public void changed() {
         tell(NAMES);
     }
@@ -94,11 +88,8 @@ final class Views implements StateListener {
     }
 
     @Override
-    public void entryChanged(String key) {
-        int end = key.indexOf(MapStore.SEPARATOR);
-        if (end >= 0) {
-            tell(key.substring(0, end + 1));
-        }
+    public void entriesChanged(List<Change> changes, SortedTree after) {
+        changes.stream().map(MapFeeds::prefixOf).distinct().forEach(this::tell);
     }
 
     @Override

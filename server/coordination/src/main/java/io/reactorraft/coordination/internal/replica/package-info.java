@@ -1,6 +1,6 @@
 /**
  * The replica of this process as a {@code Backend}. Begin with {@code ReplicaBackend}. {@code Views} and {@code SessionFeeds} pass
- * on what the apply thread does, and {@code SessionExpiry} ends the sessions of processes that are gone.
+ * on what the apply thread does, and {@code SessionExpiry} ends the sessions of processes that are gone. {@code KeyExpiry} ends keys.
  */
 @NullMarked
 package io.reactorraft.coordination.internal.replica;

@@ -40,15 +40,29 @@ public enum Rules {
      *
      * <p>The version adds no field. A job looks as if its outcome had come in time, so release 0.5 reads the stored claims correctly.
      */
-    FOURTH;
+    FOURTH,
+
+    /**
+     * Version 5: transactions, and keys that end by themselves, in the shared maps and in the store of a server. A group goes on to this
+     * version only at their first use. Until then, members of release 0.5 can come back.
+     */
+    FIFTH;
 
     public static final int THIRD_VERSION = 3;
 
-    public static final int LATEST_VERSION = 4;
+    public static final int FOURTH_VERSION = 4;
+    public static final int FIFTH_VERSION = 5;
+    public static final int LATEST_VERSION = FIFTH_VERSION;
 
     /** The node applies no entry of a version above {@link #LATEST_VERSION}. */
     public static Rules of(int version) {
-        return version < 2 ? FIRST : version == 2 ? SECOND : version == THIRD_VERSION ? THIRD : FOURTH;
+        return switch (version) {
+            case 0, 1 -> FIRST;
+            case 2 -> SECOND;
+            case THIRD_VERSION -> THIRD;
+            case FOURTH_VERSION -> FOURTH;
+            default -> FIFTH;
+        };
     }
 
     /** Whether these rules are that version, or a later one. */

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +58,7 @@ public final class LockOwner implements SessionKeeper.Listener {
     private @Nullable Long failsSince; // the first try that failed since the last session
     private boolean hasWarned; // since the last session
     private volatile boolean ending;
+    private volatile LongConsumer sessionListener = session -> {};
 
     public LockOwner(Backend backend, Workers workers, Duration sessionTime, int maxClaims) {
         this.backend = backend;
@@ -70,6 +72,11 @@ public final class LockOwner implements SessionKeeper.Listener {
     /** The id of this instance. On any thread. */
     public String id() {
         return backend.id();
+    }
+
+    /** The listener is told each new session on the owner's thread, and 0 when a session is lost. Set before {@link #start}. */
+    public void onSession(LongConsumer listener) {
+        sessionListener = listener;
     }
 
     /** The node has caught up with a leader. On any thread. */
@@ -338,6 +345,7 @@ public final class LockOwner implements SessionKeeper.Listener {
     /** Counts all anew. A number that was given up before the group heard of it would be a gap for as long as the session lasts. */
     @Override
     public void opened(long session) {
+        sessionListener.accept(session);
         failsSince = null;
         hasWarned = false;
         news.update(backend.news(session)
@@ -372,6 +380,7 @@ public final class LockOwner implements SessionKeeper.Listener {
 
     @Override
     public Mono<Void> lost(long session, RaftException why) {
+        sessionListener.accept(0);
         news.update(null);
         commands.clear();
         List<Mono<Void>> working = new ArrayList<>();

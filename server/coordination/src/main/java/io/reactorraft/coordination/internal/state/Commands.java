@@ -6,6 +6,7 @@ import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.End;
 import io.reactorraft.coordination.proto.Free;
 import io.reactorraft.coordination.proto.JobCommand;
+import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Open;
 import io.reactorraft.coordination.proto.Release;
@@ -97,5 +98,10 @@ public final class Commands {
         return Command.newBuilder()
                 .setFree(Free.newBuilder().setName(lock).setFence(fence))
                 .build();
+    }
+
+    /** Earlier releases take this command for a heartbeat of session 0, which changes nothing. */
+    public static Command keys(KeyCommand.Builder command) {
+        return beat(0).toBuilder().setKeys(command).build();
     }
 }

@@ -4,7 +4,6 @@ import static io.reactorraft.coordination.internal.state.Results.answer;
 import static io.reactorraft.coordination.internal.state.Results.done;
 import static io.reactorraft.coordination.internal.state.Results.refused;
 
-import com.google.protobuf.ByteString;
 import io.reactorraft.Claimant;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
@@ -19,13 +18,13 @@ import io.reactorraft.coordination.proto.End;
 import io.reactorraft.coordination.proto.Free;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Open;
-import io.reactorraft.coordination.proto.Put;
 import io.reactorraft.coordination.proto.Release;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.Result.Reason;
+import io.reactorraft.coordination.store.KeyTable;
+import io.reactorraft.coordination.store.Owners;
 import io.reactorraft.coordination.store.SortedTree;
-import io.reactorraft.coordination.store.Versioned;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +61,8 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     private final JobMemory jobs = new JobMemory(host);
     private final JobClaims jobClaims = new JobClaims(jobs);
     private final CopyOnWriteArrayList<StateListener> listeners = new CopyOnWriteArrayList<>();
-    private final MapTable map = new MapTable();
+    private final Owners owners = new LiveOwners(sessions, locks, leaderships);
+    private final MapTable map = new MapTable(fences, host::nextNumber, owners, listeners);
     private long lastGrantIndex;
 
     private volatile boolean takesBatches;
@@ -182,11 +182,15 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
 
     /** The keys and values of all shared maps. Immutable, so it may leave the apply thread. */
     public SortedTree entries() {
-        return map.entries();
+        return map.keys().tree();
     }
 
-    void setEntry(ByteString key, Versioned value) {
-        map.set(key, value);
+    public KeyTable keys() {
+        return map.keys();
+    }
+
+    public Owners owners() {
+        return owners;
     }
 
     public long hash() {
@@ -198,10 +202,10 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         return Rules.LATEST_VERSION;
     }
 
-    /** Versions 3 and 4 are wanted only once a job needs them. */
+    /** Versions from 3 on are wanted only once a job or a key needs them. */
     @Override
     public int wantedVersion() {
-        return jobs.wantedVersion();
+        return map.wantsFifthRules() ? Rules.FIFTH_VERSION : jobs.wantedVersion();
     }
 
     @Override
@@ -221,7 +225,9 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         host.index = entry.index();
         takesBatches = host.rules != Rules.FIRST;
         jobs.beforeEntry();
-        return apply(entry.command());
+        map.beforeEntry(host.millis());
+        Command command = entry.command();
+        return command.hasKeys() ? map.apply(command.getKeys(), host.rules, host.millis()) : apply(command);
     }
 
     private Result apply(Command command) {
@@ -231,7 +237,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
             case END -> end(command.getEnd());
             case ACQUIRE -> acquire(command.getAcquire());
             case RELEASE -> release(command.getRelease());
-            case PUT -> put(command.getPut());
+            case PUT -> map.put(command.getPut());
             case JOB -> host.rules == Rules.FIRST ? Results.FIRST_RULES : jobs.apply(command.getJob(), host.rules);
             case FREE -> host.rules == Rules.FIRST ? Results.FIRST_RULES : free(command.getFree());
             case BATCH -> takesBatches ? Batches.apply(command.getBatch(), this::apply) : Results.FIRST_RULES;
@@ -307,6 +313,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         }
         long id = session.id();
         sessions.remove(id);
+        map.keys().endSession(id);
         locks.stopWaiting(id);
         leaderships.stopWaiting(id);
         locks.release(id);
@@ -364,17 +371,6 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         return done(0);
     }
 
-    private Result put(Put put) {
-        requireLength("a key, with the prefix of its map,", put.getKey());
-        long revision = map.revisionOf(put);
-        if (put.hasRevision() && put.getRevision() != revision) {
-            return answer(Outcome.CHANGED, revision);
-        }
-        map.apply(put, host::nextNumber);
-        listeners.forEach(each -> each.entryChanged(put.getKey()));
-        return done(fences.latest());
-    }
-
     /**
      * All sessions end. An owner that still runs knows of grants that this state has lost, and would keep a lock that the group gives to
      * somebody else.
@@ -389,6 +385,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         leaderships.clear();
         List<Long> ended = List.copyOf(sessions.keySet());
         sessions.clear();
+        map.keys().endAllSessions();
         listeners.forEach(each -> ended.forEach(each::ended));
         changed();
     }
@@ -418,6 +415,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     @Override
     public void timeSetBack(Instant time) {
         jobs.timeSetBack(time.toEpochMilli());
+        map.keys().timeSetBack(time.toEpochMilli());
     }
 
     @Override

@@ -3,61 +3,137 @@ package io.reactorraft.coordination.internal.state;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.rules.MapLimits;
+import io.reactorraft.coordination.internal.rules.Rules;
+import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Put;
+import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.coordination.proto.Result.Outcome;
+import io.reactorraft.coordination.store.Change;
+import io.reactorraft.coordination.store.KeyTable;
+import io.reactorraft.coordination.store.Owners;
 import io.reactorraft.coordination.store.SortedTree;
+import io.reactorraft.coordination.store.Transactions;
 import io.reactorraft.coordination.store.Versioned;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongSupplier;
 
-/** The keys and values of all shared maps. On the apply thread. */
-final class MapTable {
-
-    private SortedTree entries = SortedTree.empty();
+/** The entries of all shared maps, and the commands that change them. On the apply thread, unless a method says otherwise. */
+final class MapTable implements KeyTable.Journal {
+    private final KeyTable keys = new KeyTable(this);
+    private final FenceCounter numbers;
+    private final LongSupplier nextNumber;
+    private final Owners owners;
+    private final List<StateListener> listeners;
+    private final List<Change> untold = new ArrayList<>();
     private long changes;
+    private volatile boolean isWished;
+    private long wishMillis;
 
-    SortedTree entries() {
-        return entries;
+    MapTable(FenceCounter numbers, LongSupplier nextNumber, Owners owners, List<StateListener> listeners) {
+        this.numbers = numbers;
+        this.nextNumber = nextNumber;
+        this.owners = owners;
+        this.listeners = listeners;
     }
 
-    /** How many puts this process has applied. No part of the state. */
+    KeyTable keys() {
+        return keys;
+    }
+
+    /** How many changes this process has applied. No part of the state. */
     long changes() {
         return changes;
     }
 
-    /** 0: the key has no value. */
-    long revisionOf(Put put) {
-        Versioned current = entries.get(put.getKeyBytes().toByteArray());
-        return current == null ? 0 : current.revision();
+    /** Whether somebody needs {@link Rules#FIFTH}. A group that has begun anew may have lifetimes from the start. On any thread. */
+    boolean wantsFifthRules() {
+        return isWished || keys.lifetimeCount() > 0;
     }
 
-    /** Takes one number, unless the put is rejected. */
-    void apply(Put put, LongSupplier numbers) {
-        byte[] key = put.getKeyBytes().toByteArray();
+    /** A wish lapses, because its proposer may have died before it could withdraw the wish. */
+    void beforeEntry(long nowMillis) {
+        if (isWished && Math.abs(nowMillis - wishMillis) > WantedRules.WISH_TIME.toMillis()) {
+            isWished = false;
+        }
+    }
+
+    /** Takes one number, unless the put is refused. */
+    Result put(Put put) {
+        MapLimits.requireKey(put.getKey());
+        Versioned current = keys.tree().get(put.getKeyBytes().toByteArray());
+        long revision = current == null ? 0 : current.revision();
+        if (put.hasRevision() && put.getRevision() != revision) {
+            return Results.answer(Outcome.CHANGED, revision);
+        }
         if (put.hasValue()) {
-            requireRoom(key, put.getValue());
+            requireRoom(put.getKeyBytes(), put.getValue());
+            keys.set(put.getKeyBytes(), put.getValue());
+            return Results.done(numbers.latest());
         }
-        long revision = numbers.getAsLong();
-        entries = put.hasValue()
-                ? entries.with(put.getKeyBytes(), new Versioned(put.getValue(), revision))
-                : entries.without(key);
+        if (current != null) {
+            keys.set(put.getKeyBytes(), null);
+        }
+        return Results.done(nextNumber.getAsLong());
+    }
+
+    private void requireRoom(ByteString key, ByteString value) {
+        MapLimits.requireValue(value);
+        if (keys.bytes() + keys.growth(key, value) > Limits.MAX_MAP_BYTES) {
+            throw full();
+        }
+    }
+
+    private RaftException full() {
+        return new RaftException.Rejected(
+                "the shared map is full: it has " + keys.bytes() + " of " + Limits.MAX_MAP_BYTES + " bytes");
+    }
+
+    Result apply(KeyCommand command, Rules rules, long nowMillis) {
+        if (!rules.include(Rules.FIFTH)) {
+            if (command.hasWanted()) {
+                isWished = command.getWanted();
+                wishMillis = nowMillis;
+            }
+            return Results.inForce(rules); // as an earlier release does, which sees only the heartbeat
+        }
+        Result.Builder result = Result.newBuilder();
+        var ofKeys = result.getKeysBuilder();
+        if (command.hasExpire()) {
+            ofKeys.setDeleted(keys.expire(nowMillis));
+        } else if (command.hasTransaction()) {
+            ofKeys.mergeFrom(keys.transact(command.getTransaction(), owners, Limits.MAX_MAP_BYTES, nowMillis));
+            switch (ofKeys.getOutcome()) {
+                case DONE -> ofKeys.setRevision(numbers.latest());
+                case OVER_QUOTA -> throw full();
+                case SESSION_FULL -> throw new RaftException.Rejected(Transactions.SESSION_FULL);
+                case TOO_MANY_CHANGES -> throw new RaftException.Rejected(Transactions.TOO_MANY_CHANGES);
+                default -> {} // a condition has failed, or the session has ended
+            }
+        }
+        return result.build();
+    }
+
+    /** A delete takes no number. Keys also end when a group begins anew, where no entry gives the time that the counter may need. */
+    @Override
+    public long nextRevision(boolean isDelete) {
+        return isDelete ? numbers.latest() : nextNumber.getAsLong();
+    }
+
+    @Override
+    public void add(Change change, SortedTree after) {
         changes++;
-    }
-
-    private void requireRoom(byte[] key, ByteString value) {
-        if (value.size() > Limits.MAX_VALUE_BYTES) {
-            throw new RaftException.Rejected(
-                    "the value has " + value.size() + " bytes, and may have " + Limits.MAX_VALUE_BYTES);
+        untold.add(change);
+        if (change.endsTransaction()) {
+            List<Change> together = List.copyOf(untold);
+            untold.clear();
+            listeners.forEach(each -> each.entriesChanged(together, after));
         }
-        if (entries.bytes() + entries.growth(key, value) > Limits.MAX_MAP_BYTES) {
-            throw new RaftException.Rejected(
-                    "the shared map is full: it has " + entries.bytes() + " of " + Limits.MAX_MAP_BYTES + " bytes");
-        }
-    }
-
-    void set(ByteString key, Versioned value) {
-        entries = entries.with(key, value);
     }
 
     void clear() {
-        entries = SortedTree.empty();
+        keys.reset(SortedTree.empty());
+        isWished = false;
     }
 }

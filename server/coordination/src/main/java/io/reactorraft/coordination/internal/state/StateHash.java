@@ -29,7 +29,7 @@ final class StateHash {
             digest.add(state.names(kind).all().size());
             state.names(kind).all().forEach((name, holding) -> add(digest, name, holding));
         }
-        digest.add(state.entries().hash());
+        digest.add(state.entries().hash() + state.keys().lifetimeHash());
         add(digest, state.jobs());
         return digest.value();
     }

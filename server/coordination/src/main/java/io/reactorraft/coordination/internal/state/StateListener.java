@@ -1,5 +1,9 @@
 package io.reactorraft.coordination.internal.state;
 
+import io.reactorraft.coordination.store.Change;
+import io.reactorraft.coordination.store.SortedTree;
+import java.util.List;
+
 /**
  * Is told what one replica applies. Called on the apply thread, which must not wait: hand over and return.
  *
@@ -8,25 +12,25 @@ package io.reactorraft.coordination.internal.state;
 public interface StateListener {
 
     /** A request that had waited has its name now. */
-    void granted(LockTable.Request request, long fence);
+    default void granted(LockTable.Request request, long fence) {}
 
     /** A request is over, whether it had its name or waited for it. */
     default void closed(LockTable.Request request) {}
 
     /** A session has ended, and all that it had was given to others. */
-    void ended(long session);
+    default void ended(long session) {}
 
     /** Who leads, or the instances, may have changed. */
-    void changed();
+    default void changed() {}
 
     /** A job has changed, and its owner may not know. */
     default void jobChanged(String id) {}
 
-    /** An entry of a map was set or removed. The key begins with the prefix of its map. */
-    default void entryChanged(String key) {}
+    /** Entries of maps were set or removed together. Each key begins with the prefix of its map. */
+    default void entriesChanged(List<Change> changes, SortedTree after) {}
 
     /** The whole state is another one, or the listener has just begun to listen. The state may be older than the group's last answer. */
-    void replaced(CoordinationState state);
+    default void replaced(CoordinationState state) {}
 
     /** Whether the state shows that the session has ended. A state from before the session was opened shows nothing. */
     static boolean hasEnded(long session, CoordinationState state) {

@@ -31,9 +31,10 @@ final class StateReader {
         SnapshotPart part = parse(buffer);
         if (part.hasHeader()) {
             header = part.getHeader();
-            if (header.getFormat() != StateWriter.FORMAT) {
+            if (header.getFormat() != StateWriter.FORMAT && header.getFormat() != StateWriter.LIFETIMES_FORMAT) {
                 throw new IllegalStateException("the snapshot has format " + header.getFormat()
-                        + " of the coordination, and this version knows " + StateWriter.FORMAT
+                        + " of the coordination, and this version knows " + StateWriter.FORMAT + " and "
+                        + StateWriter.LIFETIMES_FORMAT
                         + ": run the version of the other members");
             }
             state.numbers().restore(header.getNumber(), header.getLeaps());
@@ -42,9 +43,10 @@ final class StateReader {
         part.getSessionsList().forEach(this::add);
         part.getHoldingsList().forEach(this::add);
         part.getEntriesList()
-                .forEach(stored ->
-                        state.setEntry(stored.getKeyBytes(), new Versioned(stored.getValue(), stored.getRevision())));
+                .forEach(stored -> state.keys()
+                        .restore(stored.getKeyBytes(), new Versioned(stored.getValue(), stored.getRevision())));
         part.getJobsList().forEach(state.jobs()::restore);
+        part.getLifetimesList().forEach(state.keys()::restore);
         sessions += part.getSessionsCount();
         holdings += part.getHoldingsCount();
         entries += part.getEntriesCount();
@@ -58,9 +60,14 @@ final class StateReader {
                     + header.getEntries()
                     + " entries, and has " + sessions + ", " + holdings + " and " + entries);
         }
-        if (state.jobs().all().size() != header.getJobs()) {
-            throw new IllegalStateException("the snapshot of the coordination is damaged: it should have "
-                    + header.getJobs() + " jobs, and has " + state.jobs().all().size());
+        require("jobs", header.getJobs(), state.jobs().all().size());
+        require("lifetimes", header.getLifetimes(), state.keys().lifetimeCount());
+    }
+
+    private static void require(String what, int announced, int found) {
+        if (found != announced) {
+            throw new IllegalStateException("the snapshot of the coordination is damaged: it should have " + announced
+                    + " " + what + ", and has " + found);
         }
     }
 

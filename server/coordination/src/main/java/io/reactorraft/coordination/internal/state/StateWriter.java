@@ -12,6 +12,7 @@ import io.reactorraft.coordination.proto.StoredHolding;
 import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.coordination.proto.StoredSession;
 import io.reactorraft.coordination.store.StoreView;
+import io.reactorraft.coordination.store.proto.StoredLifetime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,9 @@ import java.util.List;
 /** Writes the state into buffers for a snapshot. {@link StateReader} reads them. On the apply thread. */
 final class StateWriter {
     static final int FORMAT = 1;
+
+    /** Written while an entry has a lifetime. An earlier release refuses it, and so does not keep that entry for ever. */
+    static final int LIFETIMES_FORMAT = 2;
 
     /** A buffer ends after the record that takes it to this size. */
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -35,7 +39,8 @@ final class StateWriter {
     List<ByteBuffer> write() {
         FenceCounter numbers = state.numbers();
         part.setHeader(SnapshotHeader.newBuilder()
-                .setFormat(FORMAT)
+                .setFormat(state.keys().lifetimeCount() == 0 ? FORMAT : LIFETIMES_FORMAT)
+                .setLifetimes(state.keys().lifetimeCount())
                 .setNumber(numbers.latest())
                 .setLeaps(numbers.leaps())
                 .setSessions(state.sessions().size())
@@ -51,6 +56,7 @@ final class StateWriter {
         }
         state.entries().under(ByteString.EMPTY).forEach(this::add);
         state.jobs().all().values().forEach(this::add);
+        state.keys().captureLifetimes().forEach(this::add);
         flush();
         return buffers;
     }
@@ -98,6 +104,11 @@ final class StateWriter {
     private void add(StoredJob job) {
         part.addJobs(job);
         count(job);
+    }
+
+    private void add(StoredLifetime lifetime) {
+        part.addLifetimes(lifetime);
+        count(lifetime);
     }
 
     private void count(MessageLite record) {

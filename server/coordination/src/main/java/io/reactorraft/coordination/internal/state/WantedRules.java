@@ -20,7 +20,7 @@ final class WantedRules {
 
     /** On any thread. */
     int version() {
-        return wantsFourth ? Rules.LATEST_VERSION : wantsThird ? Rules.THIRD_VERSION : 2;
+        return wantsFourth ? Rules.FOURTH_VERSION : wantsThird ? Rules.THIRD_VERSION : 2;
     }
 
     void wantThird() {

@@ -130,10 +130,11 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
 
     /**
      * The backup may be of a time when the cluster's clock was ahead. Its idempotency keys would then refuse new ones. Goes by the
-     * backup alone, so that all members begin alike.
+     * backup alone, so that all members begin alike. Deadlines stay: keys would expire early if the writer's clock was behind.
      */
     static void correctTime(KeyValueStore store, BackupHeader header) {
-        store.timeSetBack(Instant.ofEpochMilli(header.getTimeMillis()).plus(CLOCKS_DIFFER));
+        store.setBackIdempotencyKeys(
+                Instant.ofEpochMilli(header.getTimeMillis()).plus(CLOCKS_DIFFER));
     }
 
     /** Reads all of it; what does not fit together is refused. */

@@ -1,7 +1,10 @@
 package io.reactorraft.spring.boot.internal.locks;
 
 import io.reactorraft.coordination.Entry;
+import io.reactorraft.coordination.MapChange;
 import io.reactorraft.coordination.SharedMap;
+import io.reactorraft.coordination.Transaction;
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,11 @@ class WatchedMap<V> implements SharedMap<V> {
     }
 
     @Override
+    public Mono<Long> put(String key, V value, Duration timeToLive) {
+        return calls.request(map.put(key, value, timeToLive));
+    }
+
+    @Override
     public Mono<Entry<V>> update(String key, Function<? super @Nullable V, ? extends @Nullable V> change) {
         return calls.request(map.update(key, change));
     }
@@ -41,5 +49,20 @@ class WatchedMap<V> implements SharedMap<V> {
     @Override
     public Flux<Map<String, Entry<V>>> watch() {
         return calls.stream(map.watch());
+    }
+
+    @Override
+    public Transaction<V> transaction() {
+        return new WatchedTransaction<>(map.transaction(), calls);
+    }
+
+    @Override
+    public Flux<Long> register(String key, V value) {
+        return calls.stream(map.register(key, value));
+    }
+
+    @Override
+    public Flux<MapChange<V>> changes() {
+        return calls.stream(map.changes());
     }
 }

@@ -1,0 +1,28 @@
+package io.reactorraft.coordination.internal.map;
+
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.backend.KeyWriter;
+import io.reactorraft.coordination.backend.MapStore;
+import io.reactorraft.coordination.internal.rules.MapLimits;
+import io.reactorraft.coordination.store.Transactions;
+import io.reactorraft.coordination.store.proto.KeyTransaction;
+import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.coordination.store.proto.Step;
+import reactor.core.publisher.Mono;
+
+/** Commits transactions on the keys of one map, within the limits of maps. Two writers of the same map are equal. */
+record MapWriter(MapStore store, String prefix) implements KeyWriter {
+    @Override
+    public Mono<Result> commit(KeyTransaction transaction) {
+        for (Step step : transaction.getStepsList()) {
+            MapLimits.requireValue(step.getValue());
+        }
+        KeyTransaction qualified = Transactions.renamed(transaction, this::qualify, this::qualify);
+        String excess = Transactions.excess(qualified);
+        return excess == null ? store.commit(qualified) : Mono.error(new RaftException.Rejected(excess));
+    }
+
+    private String qualify(String key) {
+        return MapLimits.requireKey(prefix + key);
+    }
+}

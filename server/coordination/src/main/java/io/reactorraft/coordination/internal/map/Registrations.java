@@ -1,0 +1,177 @@
+package io.reactorraft.coordination.internal.map;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.Codec;
+import io.reactorraft.RaftException;
+import io.reactorraft.coordination.backend.KeyWriter;
+import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.store.Transactions;
+import io.reactorraft.coordination.store.proto.KeyTransaction;
+import io.reactorraft.coordination.store.proto.Result;
+import io.reactorraft.coordination.store.proto.Step;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
+
+/**
+ * The keys that this process keeps for as long as it lives. Each key has one write under way at a time, so the delete of a cancelled
+ * registration cannot overtake its put, or hit the next registration. On the owner's thread, but for {@link #register}.
+ */
+public final class Registrations {
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+    private static final Logger LOG = LoggerFactory.getLogger(Registrations.class);
+
+    private final Workers workers;
+    private final Mono<Void> ended;
+    private final Map<Name, Slot> slots = new LinkedHashMap<>();
+    private long session; // 0: this process has none now
+
+    private record Name(KeyWriter writer, ByteString key) {}
+
+    private record Subscriber(Step put, FluxSink<Long> sink) {}
+
+    /** @param ended completes when the node or the client has ended */
+    public Registrations(Workers workers, Mono<Void> ended) {
+        this.workers = workers;
+        this.ended = ended;
+    }
+
+    /** As {@link io.reactorraft.coordination.SharedMap#register}. On any thread. */
+    public <V> Flux<Long> register(KeyWriter writer, String key, V value, Codec<V> codec) {
+        return Flux.<Long>create(
+                        sink -> {
+                            Subscriber subscriber = new Subscriber(
+                                    TransactionBuilder.encodePut(key, value, codec)
+                                            .build(),
+                                    sink);
+                            Name name = new Name(writer, subscriber.put.getKey());
+                            workers.owner().schedule(() -> enter(name, subscriber));
+                            sink.onDispose(() -> workers.owner().schedule(() -> leave(name, subscriber)));
+                        },
+                        FluxSink.OverflowStrategy.LATEST)
+                .takeUntilOther(ended)
+                .publishOn(workers.signals(), 1);
+    }
+
+    /** This process has another session, or with 0 none. The keys of the session before end with that session. */
+    public void useSession(long next) {
+        session = next;
+        List.copyOf(slots.values()).forEach(Slot::renew);
+    }
+
+    private void enter(Name name, Subscriber subscriber) {
+        if (!slots.containsKey(name) && slots.size() >= Transactions.MAX_SESSION_KEYS) {
+            subscriber.sink.error(new RaftException.Rejected(Transactions.SESSION_FULL));
+            return;
+        }
+        Slot slot = slots.computeIfAbsent(name, Slot::new);
+        if (slot.subscriber != null) {
+            slot.subscriber.sink.complete();
+        }
+        slot.subscriber = subscriber;
+        slot.renew();
+    }
+
+    private void leave(Name name, Subscriber subscriber) {
+        Slot slot = slots.get(name);
+        if (slot != null && subscriber.equals(slot.subscriber)) {
+            slot.subscriber = null;
+            slot.renew();
+        }
+    }
+
+    /** One key, from its first registration until it is deleted. */
+    private final class Slot {
+        private final Name name;
+        private @Nullable Subscriber subscriber; // null: the key is to be deleted
+        private boolean isWriteDue;
+        private boolean isWriting;
+        private boolean hasWarned;
+        private long putIn; // the latest session in which a put may have been applied
+
+        Slot(Name name) {
+            this.name = name;
+        }
+
+        void renew() {
+            isWriteDue = true;
+            writeIfDue();
+        }
+
+        private void writeIfDue() {
+            if (isWriting) {
+                return;
+            }
+            Subscriber current = subscriber;
+            if (current == null && (!isWriteDue || session == 0 || putIn != session)) {
+                slots.remove(name);
+            } else if (isWriteDue && session != 0) {
+                isWriteDue = false;
+                isWriting = true;
+                (current == null ? delete() : put(current))
+                        .onErrorResume(this::retryLater)
+                        .doFinally(end -> {
+                            isWriting = false;
+                            writeIfDue();
+                        })
+                        .subscribe();
+            }
+        }
+
+        /** If the session has ended, nothing is put. The process then opens the next session, and the put is made again. */
+        private Mono<Void> put(Subscriber current) {
+            long before = putIn;
+            putIn = session;
+            return commit(KeyTransaction.newBuilder()
+                            .addSteps(current.put.toBuilder().setSession(session)))
+                    .filter(result -> result.getOutcome() == Result.Outcome.DONE)
+                    .doOnNext(result -> current.sink.next(result.getRevision()))
+                    .then()
+                    .onErrorResume(
+                            RaftException.Rejected.class,
+                            rejected -> Mono.fromRunnable(() -> {
+                                putIn = before;
+                                current.sink.error(rejected);
+                            }));
+        }
+
+        private Mono<Void> delete() {
+            return commit(KeyTransaction.newBuilder()
+                            .addChecks(Transactions.belongsTo(name.key, session))
+                            .addSteps(Transactions.delete(name.key)))
+                    .doOnError(
+                            RaftException.Rejected.class,
+                            rejected -> LOG.warn(
+                                    "The registered key '{}' could not be deleted, and ends with its session: {}",
+                                    name.key.toStringUtf8(),
+                                    rejected.getMessage()))
+                    .onErrorComplete(RaftException.Rejected.class)
+                    .then();
+        }
+
+        private Mono<Result> commit(KeyTransaction.Builder transaction) {
+            return Mono.defer(() -> name.writer.commit(transaction.build()))
+                    .publishOn(workers.owner())
+                    .doOnNext(answered -> hasWarned = false);
+        }
+
+        private Mono<Void> retryLater(Throwable error) {
+            if (!hasWarned && session != 0) {
+                hasWarned = true;
+                LOG.warn(
+                        "The registered key '{}' could not be written, and is tried again: {}",
+                        name.key.toStringUtf8(),
+                        error.getMessage());
+            }
+            isWriteDue = true;
+            return Mono.delay(RETRY_DELAY, workers.owner()).then();
+        }
+    }
+}
