@@ -41,12 +41,7 @@ public final class KeyTable {
 
     /** What counts against the quota. Any thread. */
     public long bytes() {
-        return tree.bytes() + lifetimes.bytes();
-    }
-
-    /** By how much a plain put would grow {@link #bytes}. */
-    public long growth(ByteString key, ByteString value) {
-        return tree.growth(key.toByteArray(), value) - Lifetimes.weight(key, lifetimes.of(key));
+        return tree.bytes();
     }
 
     /** A plain put, which makes the key permanent. With null it deletes the key, which must have a value. */
@@ -81,9 +76,13 @@ public final class KeyTable {
         lifetimes.sessions().forEach(this::endSession);
     }
 
-    /** As {@link io.reactorraft.StateMachine#timeSetBack}. */
+    /** No key lives for longer than its time to live from now on. This goes through all keys, which is slow and rare. */
     public void timeSetBack(long nowMillis) {
-        lifetimes.setBack(nowMillis);
+        for (StoredLifetime each : captureLifetimes()) {
+            if (each.getSession() == 0 && each.getDeadlineMillis() > nowMillis + each.getTtlMillis()) {
+                setLifetime(each.getKey(), Lifetime.from(nowMillis, each.getTtlMillis()));
+            }
+        }
     }
 
     private void makeTogether(List<Edit> edits, Cause cause) {
@@ -96,32 +95,57 @@ public final class KeyTable {
     private void make(Edit edit, Cause cause, int reach) {
         ByteString value = edit.value();
         long revision = journal.nextRevision(value == null);
-        lifetimes.set(edit.key(), revision, edit.lifetime());
-        apply(new Change(revision, edit.key(), value == null ? null : new Versioned(value, revision), cause, reach));
+
+        apply(new Change(
+                revision,
+                edit.key(),
+                value == null ? null : new Versioned(value, revision, edit.lifetime()),
+                cause,
+                reach));
     }
 
-    /** Makes a change that has its revision, and leaves the lifetimes alone. */
+    /** Makes a change that has its revision. */
     void apply(Change change) {
         Versioned value = change.value();
         if (value == null) {
             // The key may share its array with the deleted value, which the journal must not keep alive.
             byte[] key = change.key().toByteArray();
-            advance(change.with(UnsafeByteOperations.unsafeWrap(key), null), tree.without(key));
+            forgetLifetime(change.key());
+            tree = tree().without(key);
+            journal.add(change.with(UnsafeByteOperations.unsafeWrap(key), null), tree);
         } else {
             // The journal shares the bytes that the tree holds.
-            SortedTree.Node entry = SortedTree.Node.of(change.key(), value);
-            advance(change.with(entry.key(), entry.value()), tree.with(entry));
+            SortedTree.Node entry = insert(change.key(), value);
+            journal.add(change.with(entry.key(), entry.value()), tree);
         }
     }
 
-    private void advance(Change change, SortedTree next) {
-        tree = next;
-        journal.add(change, next);
+    private SortedTree.Node insert(ByteString key, Versioned value) {
+        forgetLifetime(key);
+        SortedTree.Node entry = SortedTree.Node.of(key, value);
+        tree = tree().with(entry);
+        if (value.lifetime() != null) {
+            lifetimes.add(entry.key(), value.lifetime());
+        }
+        return entry;
     }
 
-    /** Shows this table's tree, or an earlier one, with the lifetimes of those values that are still the latest. */
-    StoreView view(long revision, SortedTree shown) {
-        return new StoreView(revision, shown, lifetimes.byKey());
+    private void forgetLifetime(ByteString key) {
+        Lifetime lifetime = lifetimes.size() == 0 ? null : tree.lifetimeOf(key);
+        if (lifetime != null) {
+            lifetimes.remove(key, lifetime);
+        }
+    }
+
+    /** The value and its revision stay, so the journal is not told. */
+    private void setLifetime(ByteString key, Lifetime lifetime) {
+        Versioned value = tree.get(key.toByteArray());
+        if (value == null) {
+            throw new IllegalStateException("the snapshot is damaged: it has a lifetime for a key without a value");
+        }
+        if (!lifetime.equals(value.lifetime())) {
+            insert(key, new Versioned(value.value(), value.revision(), lifetime));
+        }
     }
 
     /** By the time of the log, or {@link #NO_DEADLINE}. Any thread. */
@@ -129,13 +153,9 @@ public final class KeyTable {
         return lifetimes.firstDeadlineMillis();
     }
 
-    public boolean hasLifetime(ByteString key) {
-        return lifetimes.of(key) != null;
-    }
-
     /** How many keys end by themselves. Any thread. */
     public int lifetimeCount() {
-        return lifetimes.byKey().size();
+        return lifetimes.size();
     }
 
     /** 0 if no key has a lifetime. */
@@ -145,29 +165,30 @@ public final class KeyTable {
 
     /** The lifetimes of this moment, which any thread may read later. */
     public Iterable<StoredLifetime> captureLifetimes() {
-        return lifetimes.capture();
+        SortedTree captured = lifetimes.size() == 0 ? SortedTree.empty() : tree;
+        return () -> captured.under(ByteString.EMPTY)
+                .<StoredLifetime>mapMulti((entry, found) -> {
+                    Lifetime lifetime = entry.value().lifetime();
+                    if (lifetime != null) {
+                        found.accept(lifetime.stored().setKey(entry.key()).build());
+                    }
+                })
+                .iterator();
     }
 
-    /** Begins anew with these keys, which are all permanent. The journal is not told. */
-    public void reset(SortedTree loaded) {
-        tree = loaded;
+    /** Forgets all keys. The journal is not told. */
+    public void clear() {
+        tree = SortedTree.empty();
         lifetimes = new Lifetimes();
     }
 
     /** Adds an entry of a snapshot. The journal is not told. */
     public void restore(ByteString key, Versioned value) {
-        tree = tree().with(key, value);
+        insert(key, value);
     }
 
     /** Adds a lifetime of a snapshot, after its key. */
     public void restore(StoredLifetime stored) {
-        Versioned value = tree.get(stored.getKey().toByteArray());
-        if (value == null) {
-            throw new IllegalStateException("the snapshot is damaged: it has a lifetime for a key without a value");
-        }
-        lifetimes.set(
-                stored.getKey(),
-                value.revision(),
-                new Lifetime(stored.getSession(), stored.getDeadlineMillis(), stored.getTtlMillis()));
+        setLifetime(stored.getKey(), Lifetime.of(stored));
     }
 }

@@ -91,7 +91,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
 
     /** The store as it is. */
     public StoreView view() {
-        return keys.view(history.last(), keys.tree());
+        return new StoreView(history.last(), keys.tree());
     }
 
     /**
@@ -100,7 +100,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
      */
     public StoreView view(long revision) {
         long end = history.endOfTransaction(revision);
-        return keys.view(end, history.treeAt(end));
+        return new StoreView(end, history.treeAt(end));
     }
 
     /** What applying depends on. Any thread. */
@@ -251,7 +251,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         }
         if (command.hasPut()) {
             ByteString value = command.getPut().getValue();
-            long growth = keys.growth(key, value);
+            long growth = keys.tree().growth(key.toByteArray(), value);
             if (growth > 0 && bytes() + growth > settings.getQuotaBytes()) {
                 return Result.newBuilder().setOutcome(Outcome.OVER_QUOTA).build();
             }
@@ -351,7 +351,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
         return Mono.defer(() -> {
             history().loadBegins();
-            keys.reset(SortedTree.empty());
+            keys.clear();
             history.reset(0, SortedTree.empty(), 0);
             idempotency.reset(-1);
             writers.clear();

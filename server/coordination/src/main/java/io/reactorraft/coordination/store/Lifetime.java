@@ -1,6 +1,6 @@
 package io.reactorraft.coordination.store;
 
-import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.store.proto.StoredLifetime;
 import java.nio.ByteBuffer;
 
 /**
@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
  * @param ttlMillis the time to live, which bounds the deadline when the time of the log is set back
  */
 public record Lifetime(long session, long deadlineMillis, long ttlMillis) {
+    static final int BYTES = 3 * Long.BYTES;
+
     static Lifetime ofSession(long session) {
         return new Lifetime(session, 0, 0);
     }
@@ -23,16 +25,22 @@ public record Lifetime(long session, long deadlineMillis, long ttlMillis) {
         return session == 0;
     }
 
-    ByteString encode() {
-        return ByteString.copyFrom(ByteBuffer.allocate(3 * Long.BYTES)
-                .putLong(session)
-                .putLong(deadlineMillis)
-                .putLong(ttlMillis)
-                .flip());
+    void writeTo(ByteBuffer packed) {
+        packed.putLong(session).putLong(deadlineMillis).putLong(ttlMillis);
     }
 
-    static Lifetime decode(ByteString encoded) {
-        ByteBuffer numbers = encoded.asReadOnlyByteBuffer();
-        return new Lifetime(numbers.getLong(), numbers.getLong(), numbers.getLong());
+    static Lifetime readFrom(ByteBuffer packed) {
+        return new Lifetime(packed.getLong(), packed.getLong(), packed.getLong());
+    }
+
+    StoredLifetime.Builder stored() {
+        return StoredLifetime.newBuilder()
+                .setSession(session)
+                .setDeadlineMillis(deadlineMillis)
+                .setTtlMillis(ttlMillis);
+    }
+
+    static Lifetime of(StoredLifetime stored) {
+        return new Lifetime(stored.getSession(), stored.getDeadlineMillis(), stored.getTtlMillis());
     }
 }

@@ -91,10 +91,14 @@ final class Snapshots {
 
     private static int addEntry(SnapshotPage.Builder page, SortedTree.Node entry) {
         Versioned current = entry.value();
-        page.addEntries(StoredEntry.newBuilder()
+        StoredEntry.Builder stored = StoredEntry.newBuilder()
                 .setKey(entry.key())
                 .setValue(current.value())
-                .setRevision(current.revision()));
+                .setRevision(current.revision());
+        page.addEntries(
+                current.lifetime() == null
+                        ? stored
+                        : stored.setLifetime(current.lifetime().stored()));
         return entry.key().size() + current.value().size();
     }
 
@@ -107,6 +111,9 @@ final class Snapshots {
         Versioned value = change.value();
         if (value != null) {
             stored.setValue(value.value());
+            if (value.lifetime() != null) {
+                stored.setLifetime(value.lifetime().stored());
+            }
         }
         page.addChanges(stored);
         return change.key().size() + (value == null ? 0 : value.value().size());
@@ -178,10 +185,13 @@ final class Snapshots {
                 throw damaged("keys out of order after " + oldest.size() + " entries");
             }
             lastKey = key;
-            SortedTree.Node node =
-                    SortedTree.Node.of(entry.getKey(), new Versioned(entry.getValue(), entry.getRevision()));
-            oldest = oldest.with(node);
-            oldestHash += node.hash();
+            Versioned value = new Versioned(
+                    entry.getValue(),
+                    entry.getRevision(),
+                    entry.hasLifetime() ? Lifetime.of(entry.getLifetime()) : null);
+            keys.restore(entry.getKey(), value);
+            oldest = keys.tree();
+            oldestHash += Versioned.hash(entry.getKey(), value.revision(), value.valueHash());
         }
 
         private void add(StoredChange change) {
@@ -190,7 +200,9 @@ final class Snapshots {
             if (change.getRevision() != expected) {
                 throw damaged("revision " + change.getRevision() + " after " + (expected - 1));
             }
-            Versioned value = change.hasValue() ? new Versioned(change.getValue(), change.getRevision()) : null;
+            Lifetime lifetime = change.hasLifetime() ? Lifetime.of(change.getLifetime()) : null;
+            Versioned value =
+                    change.hasValue() ? new Versioned(change.getValue(), change.getRevision(), lifetime) : null;
             if (change.getCause() == Cause.UNRECOGNIZED) {
                 throw damaged("a change with the cause " + change.getCauseValue());
             }
@@ -213,7 +225,7 @@ final class Snapshots {
         private void begin() {
             if (!began) {
                 began = true;
-                keys.reset(oldest);
+
                 history.reset(required().getCompacted(), oldest, oldestHash);
             }
         }

@@ -55,9 +55,9 @@ public final class SortedTree {
         return bytes;
     }
 
-    /** By how much setting the key, or with null deleting it, would grow {@link #bytes}. */
-    public long growth(byte[] key, @Nullable ByteString value) {
-        return (value == null ? 0 : new Versioned(value, 0).weight(key.length)) - bytesOf(find(key, key.length));
+    /** By how much setting the key to a permanent value would grow {@link #bytes}. */
+    public long growth(byte[] key, ByteString value) {
+        return new Versioned(value, 0).weight(key.length) - bytesOf(find(key, key.length));
     }
 
     /** The hash of all keys, values and revisions; 0 if there are none. Reads all of them. */
@@ -68,6 +68,13 @@ public final class SortedTree {
     public @Nullable Versioned get(byte[] key) {
         Node node = find(key, key.length);
         return node == null ? null : node.value();
+    }
+
+    /** Null if the key is permanent, or has no value. */
+    @Nullable
+    Lifetime lifetimeOf(ByteString key) {
+        Versioned value = get(key.toByteArray());
+        return value == null ? null : value.lifetime();
     }
 
     /** This tree with the key set. */
@@ -223,6 +230,9 @@ public final class SortedTree {
      * beside the bytes of key and value, the two objects take at most the 64 bytes that {@link Versioned#weight} counts.
      */
     static final class Node {
+        /** Set in the revision if a lifetime stands between the revision and the value. */
+        private static final long HAS_LIFETIME = Long.MIN_VALUE;
+
         private final byte[] packed;
         private final int keyLength;
         private final @Nullable Node left;
@@ -239,10 +249,17 @@ public final class SortedTree {
 
         /** An entry that belongs to no tree yet. Copies key and value. */
         static Node of(ByteString key, Versioned value) {
-            ByteBuffer packed =
-                    ByteBuffer.allocate(key.size() + Long.BYTES + value.value().size());
+            Lifetime lifetime = value.lifetime();
+            ByteBuffer packed = ByteBuffer.allocate(key.size()
+                    + Long.BYTES
+                    + (lifetime == null ? 0 : Lifetime.BYTES)
+                    + value.value().size());
             key.copyTo(packed);
-            packed.putLong(value.revision());
+            if (lifetime == null) {
+                packed.putLong(value.revision());
+            } else {
+                lifetime.writeTo(packed.putLong(value.revision() | HAS_LIFETIME));
+            }
             value.value().copyTo(packed);
             return new Node(packed.array(), key.size(), null, null);
         }
@@ -254,10 +271,13 @@ public final class SortedTree {
 
         /** Shares the bytes of this entry. */
         Versioned value() {
-            int from = keyLength + Long.BYTES;
+            ByteBuffer rest = ByteBuffer.wrap(packed, keyLength, packed.length - keyLength);
+            long revision = rest.getLong();
+            Lifetime lifetime = (revision & HAS_LIFETIME) == 0 ? null : Lifetime.readFrom(rest);
             return new Versioned(
-                    UnsafeByteOperations.unsafeWrap(packed, from, packed.length - from),
-                    ByteBuffer.wrap(packed).getLong(keyLength));
+                    UnsafeByteOperations.unsafeWrap(packed, rest.position(), rest.remaining()),
+                    revision & ~HAS_LIFETIME,
+                    lifetime);
         }
 
         /** This entry without its subtrees. */

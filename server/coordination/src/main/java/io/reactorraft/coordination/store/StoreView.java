@@ -11,12 +11,10 @@ public final class StoreView {
 
     private final long revision;
     private final SortedTree tree;
-    private final SortedTree lifetimes;
 
-    StoreView(long revision, SortedTree tree, SortedTree lifetimes) {
+    StoreView(long revision, SortedTree tree) {
         this.revision = revision;
         this.tree = tree;
-        this.lifetimes = lifetimes;
     }
 
     /** An entry of a range. */
@@ -40,12 +38,6 @@ public final class StoreView {
 
     public @Nullable Versioned get(Key key) {
         return tree.get(key.bytes().toByteArray());
-    }
-
-    /** When the value of the key ends by itself. Null if the value is permanent, or if the key has changed since. */
-    public @Nullable Lifetime lifetime(ByteString key, Versioned value) {
-        Versioned found = lifetimes.size() == 0 ? null : lifetimes.get(key.toByteArray());
-        return found == null || found.revision() != value.revision() ? null : Lifetime.decode(found.value());
     }
 
     /**

@@ -83,7 +83,7 @@ final class TransactionPlan {
     private boolean holds(Check check, @Nullable Versioned current) {
         return switch (check.getSubjectCase()) {
             case CONDITION -> holds(check.getCondition(), current);
-            case SESSION -> Lifetime.ofSession(check.getSession()).equals(lifetimes.of(check.getKey()));
+            case SESSION -> Lifetime.ofSession(check.getSession()).equals(tree.lifetimeOf(check.getKey()));
             case HELD -> owners.holds(check.getHeld().getName(), check.getHeld().getFence());
             case SUBJECT_NOT_SET -> throw unknown("a check of the transaction");
         };
@@ -128,7 +128,7 @@ final class TransactionPlan {
         return switch (put.getLifetimeCase()) {
             case TTL_MILLIS -> Lifetime.from(nowMillis, put.getTtlMillis());
             case SESSION -> Lifetime.ofSession(put.getSession());
-            case KEEP -> lifetimes.of(put.getKey());
+            case KEEP -> tree.lifetimeOf(put.getKey());
             case LIFETIME_NOT_SET -> null;
         };
     }
@@ -138,15 +138,16 @@ final class TransactionPlan {
         int keys = lifetimes.countOf(session);
         for (Edit edit : edits.values()) {
             keys += ofSession.equals(edit.lifetime()) ? 1 : 0;
-            keys -= ofSession.equals(lifetimes.of(edit.key())) ? 1 : 0;
+            keys -= ofSession.equals(tree.lifetimeOf(edit.key())) ? 1 : 0;
         }
         return keys;
     }
 
     private long growth(Edit edit) {
         ByteString key = edit.key();
-        return tree.growth(key.toByteArray(), edit.value())
-                + Lifetimes.weight(key, edit.lifetime())
-                - Lifetimes.weight(key, lifetimes.of(key));
+        ByteString value = edit.value();
+        Versioned before = valueOf(key);
+        long weight = value == null ? 0 : new Versioned(value, 0, edit.lifetime()).weight(key.size());
+        return before == null ? weight : weight - before.weight(key.size());
     }
 }

@@ -7,6 +7,8 @@ import io.reactorraft.coordination.store.proto.KeyTransaction;
 import io.reactorraft.coordination.store.proto.Result.Outcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class LifetimesTest {
@@ -21,6 +23,21 @@ class LifetimesTest {
         assertThat(expireAfter(copy, 1)).isEqualTo(1);
         assertThat(copy.keys()).containsExactly("b");
         assertThat(copy.restored().store.firstDeadlineMillis()).isEqualTo(copy.now + 1);
+    }
+
+    @Test
+    void anEarlierRevisionShowsTheLifetimeThatItHad() {
+        replica.transact(putOf("a").setTtlMillis(5_000));
+        replica.transact(putOf("a").setSession(1));
+        replica.put("a", "v");
+        replica.apply(Commands.compact(1));
+
+        KeyValueStore copy = replica.restored().store;
+
+        assertThat(List.of(1, 2, 3))
+                .map(revision -> Objects.requireNonNull(copy.view(revision).get(Key.of("a")))
+                        .lifetime())
+                .containsExactly(Lifetime.from(replica.now, 5_000), Lifetime.ofSession(1), null);
     }
 
     @Test

@@ -54,9 +54,9 @@ public final class Documents {
         return Json.object().put("compactedRevision", revision);
     }
 
-    /** An entry of the view, with its lifetime. */
-    public static ObjectNode entry(StoreView view, ByteString key, Versioned value) {
-        return withLifetime(entry(key, value, value.revision()), view.lifetime(key, value));
+    /** An entry, with its lifetime. */
+    public static ObjectNode entry( ByteString key, Versioned value) {
+        return withLifetime(entry(key, value, value.revision()), value.lifetime());
     }
 
     /** An entry, whose value is binary, and so base64 in JSON; null where it was deleted. */
@@ -90,12 +90,12 @@ public final class Documents {
     }
 
     /** A part of a range, as it was at a revision. */
-    public static ObjectNode page(StoreView view, StoreView.Page page) {
+    public static ObjectNode page(long revision, StoreView.Page page) {
         ObjectNode body = Json.object();
-        body.put("revision", view.revision());
+        body.put("revision", revision);
         ArrayNode entries = body.putArray("entries");
         for (StoreView.Entry entry : page.entries()) {
-            entries.add(entry(view, entry.key(), entry.value()));
+            entries.add(entry( entry.key(), entry.value()));
         }
         body.put("more", page.more());
         return body;

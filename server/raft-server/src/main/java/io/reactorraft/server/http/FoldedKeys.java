@@ -30,7 +30,7 @@ final class FoldedKeys {
                         .put("key", key)
                         .put("bytes", next.value().value().size())
                         .put("revision", next.value().revision());
-                Documents.withLifetime(entry, view.lifetime(next.key(), next.value()));
+                Documents.withLifetime(entry, next.value().lifetime());
             } else {
                 entries.addObject().put("folder", listed);
             }

@@ -61,7 +61,7 @@ record KeyValueRoutes(Readiness gate, PortAccess door) {
                     Versioned found = view.get(key);
                     Answer answer = found == null
                             ? Answer.problem(Operations.noValue(key))
-                            : withLifetime(got(found, ifMatch, ifNoneMatch), view.lifetime(key.bytes(), found));
+                            : withLifetime(got(found, ifMatch, ifNoneMatch), found.lifetime());
                     return answer.with(STORE_REVISION, Long.toString(view.revision()));
                 })
                 // Values that were read alone: the answer to a change must not be refused for want of room.

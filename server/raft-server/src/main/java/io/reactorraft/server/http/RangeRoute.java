@@ -64,6 +64,6 @@ final class RangeRoute {
         // The room is taken before the page is made: base64 and all of it at once.
         StoreView.Page page = view.range(prefix, after, limit, MAX_BYTES);
         exchange.take(2 * page.bytes());
-        return Answer.json(Documents.page(view, page));
+        return Answer.json(Documents.page(view.revision(), page));
     }
 }

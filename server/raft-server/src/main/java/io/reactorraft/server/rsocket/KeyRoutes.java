@@ -95,7 +95,7 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
             if (found == null) {
                 throw Operations.noValue(key);
             }
-            return Documents.entry(view, key.bytes(), found);
+            return Documents.entry( key.bytes(), found);
         });
     }
 
@@ -117,7 +117,7 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
         ByteString after = last == null ? null : ByteString.copyFromUtf8(last);
         int limit = Operations.pageLimit(request.number("limit", 1));
         return paced(Operations.view(replica, at(request), timeout))
-                .map(view -> Documents.page(view, view.range(prefix, after, limit, MAX_PAGE_BYTES)));
+                .map(view -> Documents.page(view.revision(), view.range(prefix, after, limit, MAX_PAGE_BYTES)));
     }
 
     /** The Java clients of 0.4 and 0.5 learn the revision from this very request, whose prefix no key has. */

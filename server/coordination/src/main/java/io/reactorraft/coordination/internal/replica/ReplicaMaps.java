@@ -23,7 +23,7 @@ record ReplicaMaps(Group group, Views views, MapFeeds feeds, KeyRules rules) imp
         ByteString bytes = ByteString.copyFromUtf8(key);
         return group.read(Consistency.LINEARIZABLE, state -> {
             Versioned value = state.entries().get(bytes.toByteArray());
-            return value == null ? null : new Found(value, state.keys().hasLifetime(bytes));
+            return value == null ? null : new Found(value, value.lifetime() != null);
         });
     }
 

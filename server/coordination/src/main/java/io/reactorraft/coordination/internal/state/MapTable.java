@@ -80,7 +80,7 @@ final class MapTable implements KeyTable.Journal {
 
     private void requireRoom(ByteString key, ByteString value) {
         MapLimits.requireValue(value);
-        if (keys.bytes() + keys.growth(key, value) > Limits.MAX_MAP_BYTES) {
+        if (keys.bytes() + keys.tree().growth(key.toByteArray(), value) > Limits.MAX_MAP_BYTES) {
             throw full();
         }
     }
@@ -133,7 +133,7 @@ final class MapTable implements KeyTable.Journal {
     }
 
     void clear() {
-        keys.reset(SortedTree.empty());
+        keys.clear();
         isWished = false;
     }
 }

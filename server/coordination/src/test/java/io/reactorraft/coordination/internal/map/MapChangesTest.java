@@ -56,7 +56,7 @@ class MapChangesTest {
         StepVerifier.create(map.changes().map(change -> change.key() + " " + change.cause()), 1)
                 .then(() -> {
                     group.pass(MOMENT);
-                    await(map.remove("gone"));
+                    await(map.put("prefetched", "0")); await(map.remove("gone"));
                     for (long bytes = 0; bytes < ChangeBacklog.MAX_BYTES; bytes += large.length()) {
                         await(map.put("large", large));
                     }
@@ -64,7 +64,7 @@ class MapChangesTest {
                 })
                 .thenRequest(10)
                 .then(() -> group.pass(MOMENT))
-                .expectNext("gone SYNCED", "gone SYNCED", "large SYNCED", "next WRITTEN")
+                .expectNext("gone SYNCED", "prefetched WRITTEN", "gone SYNCED", "large SYNCED", "next WRITTEN")
                 .thenCancel()
                 .verify(Duration.ofSeconds(30));
     }
