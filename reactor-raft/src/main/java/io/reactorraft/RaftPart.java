@@ -3,6 +3,8 @@ package io.reactorraft;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,5 +77,14 @@ public interface RaftPart<S extends StateMachine<C, R>, C, R> {
      */
     default Mono<Instant> time() {
         return Mono.fromSupplier(Instant::now);
+    }
+
+    /**
+     * The {@link StateMachine#version} of this part on each other member, by the member's id, as the member has last told it. The version
+     * is 0 for a member without the part, and empty for a member that cannot be reached or is still starting. With it, a part can refuse
+     * a request for new rules before it raises its {@link StateMachine#wantedVersion}.
+     */
+    default Mono<Map<String, OptionalInt>> versionsOfPeers() {
+        return Mono.error(new UnsupportedOperationException("this implementation of RaftPart does not know its peers"));
     }
 }

@@ -11,6 +11,8 @@ import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -99,5 +101,10 @@ final class RenewingPart<S extends StateMachine<C, R>, C, R> implements RaftPart
     @Override
     public Mono<Instant> time() {
         return requests.mono(member -> of(member).time());
+    }
+
+    @Override
+    public Mono<Map<String, OptionalInt>> versionsOfPeers() {
+        return requests.mono(member -> of(member).versionsOfPeers());
     }
 }

@@ -10,6 +10,7 @@ import io.reactorraft.internal.context.LastWork;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.proposal.CommandStream;
 import io.reactorraft.internal.proposal.GroupClock;
+import io.reactorraft.internal.proposal.KnownRules;
 import io.reactorraft.internal.proposal.LocalSession;
 import io.reactorraft.internal.proposal.PendingProposals;
 import io.reactorraft.internal.proposal.Proposer;
@@ -19,7 +20,9 @@ import io.reactorraft.internal.stream.CommitStreams;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     private final Machine<C, R> machine;
     private final S state;
     private final GroupClock clock;
+    private final KnownRules rules;
     private final Proposer<C, R> proposer;
 
     private LocalPart(NodeComponents<?, ?> parts, Machine<C, R> machine, S state, PendingProposals<R> proposals) {
@@ -46,6 +50,7 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
         this.machine = machine;
         this.state = state;
         this.clock = parts.clock();
+        this.rules = new KnownRules(node, parts.directory(), parts.applier()::view);
         this.proposer = new Proposer<>(node, machine, parts.applier(), proposals);
     }
 
@@ -117,5 +122,10 @@ final class LocalPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S,
     @Override
     public Mono<Instant> time() {
         return Mono.fromSupplier(clock::estimate);
+    }
+
+    @Override
+    public Mono<Map<String, OptionalInt>> versionsOfPeers() {
+        return Mono.fromSupplier(() -> rules.versionsOfPeers(machine.part()));
     }
 }

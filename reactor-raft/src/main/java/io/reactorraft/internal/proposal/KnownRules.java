@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -19,7 +20,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * Finds the version of the rules that all members know, by what each member says of itself. A member that cannot be
- * reached, or does not say, may know only the version in force. Loop only.
+ * reached, or does not say, may know only the version in force. Loop only, unless a method says otherwise.
  */
 public final class KnownRules {
 
@@ -100,14 +101,27 @@ public final class KnownRules {
         SortedMap<String, Integer> all = new TreeMap<>(applied.get().parts());
         applied.get().program().parts().forEach(part -> all.putIfAbsent(part.getName(), 0));
         return all.entrySet().stream()
-                .map(part ->
-                        new RaftStatus.Part(part.getKey(), part.getValue(), holdingUp(part.getKey(), part.getValue())))
+                .map(part -> new RaftStatus.Part(
+                        part.getKey(),
+                        part.getValue(),
+                        versionOf(part.getKey(), applied.get().program().wantedParts()) > part.getValue()
+                                ? knowNoLater(part.getKey(), part.getValue())
+                                : List.of()))
                 .toList();
     }
 
-    private List<String> holdingUp(String part, int inForce) {
-        int wanted = versionOf(part, applied.get().program().wantedParts());
-        return wanted > inForce ? knowNoLater(part, wanted - 1) : List.of();
+    /** As {@link io.reactorraft.RaftPart#versionsOfPeers}. Any thread. */
+    public Map<String, OptionalInt> versionsOfPeers(String part) {
+        // A member without a role is still starting.
+        Map<String, Integer> told =
+                told(standing -> standing.getRole().isEmpty() ? -1 : versionOf(part, standing.getPartsList()));
+        Map<String, OptionalInt> versions = new TreeMap<>();
+        for (String id : members.roster().members().keySet()) {
+            int version = told.getOrDefault(id, -1);
+            versions.put(id, version < 0 ? OptionalInt.empty() : OptionalInt.of(version));
+        }
+        versions.remove(node.settings().id());
+        return versions;
     }
 
     /** Whether this member has said that it knows the part. */

@@ -81,7 +81,12 @@ public interface Keys<V> {
         return Flux.error(new UnsupportedOperationException(getClass().getName() + " has no transactions"));
     }
 
-    /** As {@link #watch(String, long)}, but the changes of one transaction come together, also if an outage falls between them. */
+    /**
+     * As {@link #watch(String, long)}, but the changes of one transaction come together, also if an outage falls between them.
+     *
+     * @param from one more than {@link #revision} or than the revision of a commit. The revision of a key may lie inside a transaction, and
+     *     the first commit would then have only the rest of that transaction
+     */
     default Flux<Commit<V>> commits(String prefix, long from) {
         return Flux.error(new UnsupportedOperationException(getClass().getName() + " has no transactions"));
     }
@@ -93,7 +98,10 @@ public interface Keys<V> {
 
     /**
      * Keeps the key for as long as this subscription and this instance live. The key ends with the instance's session, and is put again in
-     * each new session. A cancel deletes the key, unless somebody else has put it since. An instance may register 1,000 keys.
+     * each new session. A cancel deletes the key. An instance may register 1,000 keys.
+     *
+     * <p>Give each instance a key of its own. If somebody else puts or deletes the key, this registration leaves the key alone until its
+     * next session.
      *
      * @return the revision of each put. It outlasts outages, fails if a put is {@link io.reactorraft.RaftException.Rejected}, and completes
      *     when this instance stops or registers the same key again

@@ -1,5 +1,6 @@
 package io.reactorraft.coordination;
 
+import io.reactorraft.coordination.internal.rules.Rules;
 import java.time.Instant;
 
 /**
@@ -15,5 +16,10 @@ public record Firing(String job, Instant scheduledTime, long fencingToken, int a
     /** The first attempt for this time, with the token 1. For tests. */
     public static Firing of(String job, Instant scheduledTime) {
         return new Firing(job, scheduledTime, 1, 1, false);
+    }
+
+    /** The grant of the lock that this run holds, for {@link Transaction#ifHeld}. */
+    public Grant grant() {
+        return new Grant(Rules.lockOfRun(job), fencingToken);
     }
 }

@@ -57,7 +57,10 @@ public interface SharedMap<V> {
 
     /**
      * Keeps the key for as long as this subscription and this instance live. The key ends with the instance's session, and is put again in
-     * each new session. A cancel deletes the key, unless somebody else has put it since. An instance may register 1,000 keys.
+     * each new session. A cancel deletes the key. An instance may register 1,000 keys.
+     *
+     * <p>Give each instance a key of its own. If somebody else puts or deletes the key, this registration leaves the key alone until its
+     * next session.
      *
      * @return the revision of each put. It outlasts outages, fails if a put is {@link io.reactorraft.RaftException.Rejected}, and completes
      *     when this instance stops or registers the same key again

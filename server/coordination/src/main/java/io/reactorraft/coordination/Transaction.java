@@ -32,13 +32,16 @@ public interface Transaction<V> {
     /** Sets the value. The key is deleted after the time to live, which is 1 s to 365 days. */
     Transaction<V> put(String key, V value, Duration timeToLive);
 
-    /** Sets the value. A key that has a deadline or a session keeps it. */
+    /** Sets the value, and keeps the deadline or the session of the key. It implies {@link #ifPresent}, behind all other conditions. */
     Transaction<V> putKeepingLifetime(String key, V value);
 
     /** Deletes the key. A key without a value is no error. */
     Transaction<V> delete(String key);
 
-    /** Deletes all keys that begin with the prefix, except those that this transaction puts afterwards. */
+    /**
+     * Deletes all keys that begin with the prefix, except those that this transaction puts afterwards. The prefixes of a transaction must
+     * not overlap. Only a map takes the empty prefix.
+     */
     Transaction<V> deletePrefix(String prefix);
 
     /**

@@ -11,6 +11,8 @@ import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import io.reactorraft.testkit.internal.cluster.WrappedNode;
 import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +113,11 @@ final class ApplicationNode<C, R> extends WrappedNode<C, R> {
         @Override
         public Mono<Instant> time() {
             return part.time();
+        }
+
+        @Override
+        public Mono<Map<String, OptionalInt>> versionsOfPeers() {
+            return part.versionsOfPeers();
         }
 
         @Override

@@ -7,8 +7,10 @@ import io.reactorraft.coordination.store.proto.Held;
 import io.reactorraft.coordination.store.proto.KeyTransaction;
 import io.reactorraft.coordination.store.proto.Step;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -76,10 +78,30 @@ public final class Transactions {
     /** Throws an {@link IllegalArgumentException} if no key can have this time to live. */
     public static long ttlMillis(Duration ttl) {
         if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
-            throw new IllegalArgumentException(
-                    "a time to live is " + MIN_TTL.toSeconds() + " s to " + MAX_TTL.toDays() + " days, got " + ttl);
+            throw new IllegalArgumentException("a time to live is " + MIN_TTL.toSeconds() + " s to " + MAX_TTL.toDays()
+                    + " days, and this one is " + (ttl.compareTo(MIN_TTL) < 0 ? "shorter" : "longer"));
         }
         return ttl.toMillis();
+    }
+
+    /**
+     * Adds the condition that each key exists whose lifetime is to be kept, behind all other conditions. Without it, a put that comes a
+     * moment after the end of its key would bring the key back for ever.
+     */
+    public static KeyTransaction build(KeyTransaction.Builder transaction) {
+        Set<ByteString> present = new HashSet<>();
+        for (Check check : transaction.getChecksList()) {
+            Condition.Kind kind = check.getCondition().getKind();
+            if (kind == Condition.Kind.PRESENT || kind == Condition.Kind.REVISION) {
+                present.add(check.getKey());
+            }
+        }
+        for (Step step : transaction.getStepsList()) {
+            if (step.hasKeep() && !present.contains(step.getKey())) {
+                transaction.addChecks(check(step.getKey(), Commands.present()));
+            }
+        }
+        return transaction.build();
     }
 
     /** The session with which keys of this transaction shall end; 0: none. */
@@ -145,6 +167,7 @@ public final class Transactions {
         }
         long session = sessionOf(transaction);
         NavigableSet<ByteString> changed = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+        NavigableSet<ByteString> prefixes = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
         for (Step step : transaction.getStepsList()) {
             ByteString key = step.getKey();
             if (step.getKind() == Step.Kind.DELETE_PREFIX) {
@@ -153,6 +176,12 @@ public final class Transactions {
                     return "the key '" + covered.toStringUtf8() + "' is changed before its prefix '"
                             + key.toStringUtf8() + "' is deleted: delete the prefix first";
                 }
+                ByteString other = overlapping(prefixes, key);
+                if (other != null) {
+                    return "the prefixes '" + other.toStringUtf8() + "' and '" + key.toStringUtf8()
+                            + "' overlap: delete only the shorter one";
+                }
+                prefixes.add(key);
             } else if (!changed.add(key)) {
                 return "a transaction changes each key once, and this one changes '" + key.toStringUtf8() + "' twice";
             }
@@ -161,5 +190,15 @@ public final class Transactions {
             }
         }
         return null;
+    }
+
+    /** Overlapping prefixes would have each replica walk the same keys again and again. No two in the set overlap, so a neighbour decides. */
+    private static @Nullable ByteString overlapping(NavigableSet<ByteString> prefixes, ByteString prefix) {
+        ByteString before = prefixes.floor(prefix);
+        if (before != null && prefix.startsWith(before)) {
+            return before;
+        }
+        ByteString after = prefixes.ceiling(prefix);
+        return after != null && after.startsWith(prefix) ? after : null;
     }
 }

@@ -55,7 +55,7 @@ public final class Documents {
     }
 
     /** An entry, with its lifetime. */
-    public static ObjectNode entry( ByteString key, Versioned value) {
+    public static ObjectNode entry(ByteString key, Versioned value) {
         return withLifetime(entry(key, value, value.revision()), value.lifetime());
     }
 
@@ -95,7 +95,7 @@ public final class Documents {
         body.put("revision", revision);
         ArrayNode entries = body.putArray("entries");
         for (StoreView.Entry entry : page.entries()) {
-            entries.add(entry( entry.key(), entry.value()));
+            entries.add(entry(entry.key(), entry.value()));
         }
         body.put("more", page.more());
         return body;

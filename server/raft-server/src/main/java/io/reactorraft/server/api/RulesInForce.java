@@ -55,6 +55,12 @@ public final class RulesInForce {
                         .onErrorComplete(
                                 error -> error instanceof Problem problem && problem.type() == ProblemType.NOT_READY)
                         .then(replica.sessions().agreeOnTransactions())
+                        // It gives up before the request does, because the caller may then be told that nothing was
+                        // changed.
+                        .timeout(
+                                timeout.multipliedBy(9).dividedBy(10),
+                                Mono.error(() -> Problem.notReady(
+                                        "the members have not agreed on transactions within the request timeout")))
                         .onErrorMap(
                                 RaftException.Rejected.class,
                                 earlier -> Problem.of(ProblemType.UPGRADE_NEEDED, String.valueOf(earlier.getMessage())))

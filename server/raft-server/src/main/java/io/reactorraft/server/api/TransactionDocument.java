@@ -31,7 +31,7 @@ public final class TransactionDocument {
         document.objects("if", Transactions.MAX_CONDITIONS, "conditions")
                 .forEach(each -> builder.addChecks(check(each)));
         document.objects("then", Transactions.MAX_CHANGES, "changes").forEach(each -> builder.addSteps(step(each)));
-        KeyTransaction transaction = builder.build();
+        KeyTransaction transaction = Transactions.build(builder);
         String excess = Transactions.excess(transaction);
         if (excess != null) {
             throw Problem.of(ProblemType.TOO_LARGE, excess);
@@ -64,7 +64,7 @@ public final class TransactionDocument {
         if (plain.hasCondition()) {
             transaction.addChecks(Transactions.check(step.getKey(), plain.getCondition()));
         }
-        return Commands.transaction(transaction.build());
+        return Commands.transaction(Transactions.build(transaction));
     }
 
     private static Check check(Fields check) {
@@ -98,8 +98,17 @@ public final class TransactionDocument {
         return switch (kind) {
             case "put" -> withLifetime(Transactions.put(key(step, kind), value(step)), step);
             case "delete" -> Transactions.delete(key(step, kind));
-            default -> Transactions.deletePrefix(parsed(step, kind, Key::prefix));
+            default -> Transactions.deletePrefix(prefix(step, kind));
         };
+    }
+
+    /** A variable that was not set must not empty the store. */
+    private static ByteString prefix(Fields step, String name) {
+        ByteString prefix = parsed(step, name, Key::prefix);
+        if (prefix.isEmpty()) {
+            throw Problem.invalid(step.path(name), "the prefix is empty, and would delete all keys");
+        }
+        return prefix;
     }
 
     private static ByteString value(Fields put) {

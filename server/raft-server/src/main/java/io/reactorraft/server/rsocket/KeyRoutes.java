@@ -95,7 +95,7 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
             if (found == null) {
                 throw Operations.noValue(key);
             }
-            return Documents.entry( key.bytes(), found);
+            return Documents.entry(key.bytes(), found);
         });
     }
 

@@ -38,6 +38,9 @@ class TransactionRoutesTest {
         Map.ofEntries(
                         Map.entry("[]", "body"),
                         Map.entry("{}", "then"),
+                        Map.entry("{'then':[{'deletePrefix':''}]}", "then[0].deletePrefix"),
+                        Map.entry("{'then':[{'deletePrefix':'a'},{'deletePrefix':'ab'}]}", "then"),
+                        Map.entry("{'then':[{'deletePrefix':'ab'},{'deletePrefix':'a'}]}", "then"),
                         Map.entry("{'then':[],'else':[]}", "else"),
                         Map.entry("{'if':{},'then':[]}", "if"),
                         Map.entry("{'if':[{'key':'a'}],'then':[]}", "if[0]"),
@@ -109,6 +112,7 @@ class TransactionRoutesTest {
         server.delete("/v1/sessions/" + session);
 
         server.put("/v1/kv/a?session=" + session, "2").isProblem(410, "session-ended", "no");
+        server.put("/v1/kv/a?ttl=keep", "3").isProblem(412, "precondition", "no");
         assertThat(server.get("/v1/kv/a").status()).isEqualTo(404);
     }
 

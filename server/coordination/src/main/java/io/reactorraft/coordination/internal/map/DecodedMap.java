@@ -25,7 +25,7 @@ final class DecodedMap<V> {
     private final Map<String, Entry<V>> latest = new ConcurrentHashMap<>();
 
     private @Nullable SortedTree followed;
-    private SortedTree own = SortedTree.empty(); // of this map alone, so a view keeps no other map alive
+    private SortedTree own = SortedTree.empty(); // of this map alone
 
     DecodedMap(ByteString prefix, BiFunction<String, Versioned, Entry<V>> decoder) {
         this.prefix = prefix;
@@ -76,7 +76,7 @@ final class DecodedMap<V> {
 
         @Override
         public boolean containsKey(@Nullable Object key) {
-            return get(key) != null;
+            return key instanceof String text && stored(tree, text) != null;
         }
 
         @Override
@@ -85,8 +85,12 @@ final class DecodedMap<V> {
         }
     }
 
+    private @Nullable Versioned stored(SortedTree tree, String key) {
+        return tree.get(prefix.concat(ByteString.copyFromUtf8(key)).toByteArray());
+    }
+
     private @Nullable Entry<V> find(SortedTree tree, String key) {
-        Versioned value = tree.get(prefix.concat(ByteString.copyFromUtf8(key)).toByteArray());
+        Versioned value = stored(tree, key);
         return value == null ? null : decoded(key, value).getValue();
     }
 

@@ -116,7 +116,7 @@ public final class TransactionBuilder<V> implements Transaction<V> {
     private static KeyTransaction build(List<Consumer<KeyTransaction.Builder>> parts) {
         KeyTransaction.Builder builder = KeyTransaction.newBuilder();
         parts.forEach(part -> part.accept(builder));
-        KeyTransaction transaction = builder.build();
+        KeyTransaction transaction = Transactions.build(builder);
         String contradiction = Transactions.contradiction(transaction);
         if (contradiction != null) {
             throw new RaftException.Rejected(contradiction);

@@ -6,8 +6,9 @@ import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,8 @@ public interface Group {
         return Mono.fromSupplier(Instant::now);
     }
 
-    /** The members that keep the group from the rules that this member wants. */
-    default Holdup holdup() {
-        return new Holdup(List.of(), List.of());
+    /** As {@link io.reactorraft.RaftPart#versionsOfPeers}. */
+    default Mono<Map<String, OptionalInt>> versionsOfPeers() {
+        return Mono.just(Map.of());
     }
 }

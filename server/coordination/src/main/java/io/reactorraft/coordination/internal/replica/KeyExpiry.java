@@ -22,7 +22,7 @@ record KeyExpiry(Group group, Workers workers, LongSupplier firstDeadlineMillis,
     /** No key lives for a shorter time, so each deadline is seen before it has passed. */
     private static final Duration LONGEST_PAUSE = Transactions.MIN_TTL;
 
-    /** Deadlines within this time share an entry. A follower looks so often while a key is due, because it may become the leader. */
+    /** Deadlines within this time share an entry. It is also the pause of a follower while a key is due, since it may soon lead. */
     private static final Duration SHORT_PAUSE = Duration.ofMillis(100);
 
     /** A follower proposes once a key is overdue by so much. The leader may run a program that has the state, but does not use it. */

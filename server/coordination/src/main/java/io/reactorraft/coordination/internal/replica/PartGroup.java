@@ -13,7 +13,9 @@ import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.spi.Tracing;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +115,7 @@ public final class PartGroup implements Group {
     }
 
     @Override
-    public Holdup holdup() {
-        return Holdup.of(node.status());
+    public Mono<Map<String, OptionalInt>> versionsOfPeers() {
+        return part.versionsOfPeers();
     }
 }

@@ -69,4 +69,9 @@ public enum Rules {
     public boolean include(Rules version) {
         return compareTo(version) >= 0;
     }
+
+    /** The name of the lock that a run of this job holds, under all versions. */
+    public static String lockOfRun(String job) {
+        return job + " (run)";
+    }
 }

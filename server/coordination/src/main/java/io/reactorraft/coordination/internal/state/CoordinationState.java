@@ -35,6 +35,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -66,6 +67,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     private long lastGrantIndex;
 
     private volatile boolean takesBatches;
+    private volatile BooleanSupplier storeHasDeadlines = () -> false;
 
     /** What the names and the jobs need. */
     private final class Host implements LockTable.Host, JobMemory.Host {
@@ -202,10 +204,15 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         return Rules.LATEST_VERSION;
     }
 
+    /** A restored store needs version 5 at once, because a member may be away when the first key is due. */
+    public void wantFifthRulesIf(BooleanSupplier hasDeadlines) {
+        storeHasDeadlines = hasDeadlines;
+    }
+
     /** Versions from 3 on are wanted only once a job or a key needs them. */
     @Override
     public int wantedVersion() {
-        return map.wantsFifthRules() ? Rules.FIFTH_VERSION : jobs.wantedVersion();
+        return map.wantsFifthRules() || storeHasDeadlines.getAsBoolean() ? Rules.FIFTH_VERSION : jobs.wantedVersion();
     }
 
     @Override
@@ -225,7 +232,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
         host.index = entry.index();
         takesBatches = host.rules != Rules.FIRST;
         jobs.beforeEntry();
-        map.beforeEntry(host.millis());
+
         Command command = entry.command();
         return command.hasKeys() ? map.apply(command.getKeys(), host.rules, host.millis()) : apply(command);
     }

@@ -72,7 +72,7 @@ public final class JobMemory {
 
     /** The lock that a run holds. The id comes first, so that a client's namespace fits both. */
     public static String lockOf(String job) {
-        return job + " (run)";
+        return Rules.lockOfRun(job);
     }
 
     FreedLocks freed() {

@@ -29,7 +29,6 @@ final class MapTable implements KeyTable.Journal {
     private final List<Change> untold = new ArrayList<>();
     private long changes;
     private volatile boolean isWished;
-    private long wishMillis;
 
     MapTable(FenceCounter numbers, LongSupplier nextNumber, Owners owners, List<StateListener> listeners) {
         this.numbers = numbers;
@@ -50,13 +49,6 @@ final class MapTable implements KeyTable.Journal {
     /** Whether somebody needs {@link Rules#FIFTH}. A group that has begun anew may have lifetimes from the start. On any thread. */
     boolean wantsFifthRules() {
         return isWished || keys.lifetimeCount() > 0;
-    }
-
-    /** A wish lapses, because its proposer may have died before it could withdraw the wish. */
-    void beforeEntry(long nowMillis) {
-        if (isWished && Math.abs(nowMillis - wishMillis) > WantedRules.WISH_TIME.toMillis()) {
-            isWished = false;
-        }
     }
 
     /** Takes one number, unless the put is refused. */
@@ -93,8 +85,7 @@ final class MapTable implements KeyTable.Journal {
     Result apply(KeyCommand command, Rules rules, long nowMillis) {
         if (!rules.include(Rules.FIFTH)) {
             if (command.hasWanted()) {
-                isWished = command.getWanted();
-                wishMillis = nowMillis;
+                isWished = true;
             }
             return Results.inForce(rules); // as an earlier release does, which sees only the heartbeat
         }

@@ -13,11 +13,15 @@ import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.KeyCommand;
 import io.reactorraft.coordination.proto.Result;
+import io.reactorraft.coordination.serving.ServedState;
+import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Transactions;
 import io.reactorraft.coordination.store.proto.KeyTransaction;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +35,7 @@ class KeyRulesTest {
 
     private final VirtualGroup time = new VirtualGroup();
     private final CoordinationState state = new CoordinationState();
-    private Holdup holdup = new Holdup(List.of(), List.of());
+    private Map<String, OptionalInt> peers = Map.of("new", OptionalInt.of(5));
     private int version = 2;
     private final KeyRules rules = new KeyRules(
             new FollowingGroup() {
@@ -44,16 +48,14 @@ class KeyRulesTest {
                 @Override
                 public Mono<Result> propose(Command command) {
                     return Mono.fromSupplier(() -> {
-                        if (holdup.earlier().isEmpty() && holdup.silent().isEmpty()) {
-                            version = Math.max(version, state.wantedVersion());
-                        }
+                        version = Math.max(version, state.wantedVersion());
                         return state.apply(new Committed<>(1, 1, Instant.EPOCH, version, command));
                     });
                 }
 
                 @Override
-                public Holdup holdup() {
-                    return holdup;
+                public Mono<Map<String, OptionalInt>> versionsOfPeers() {
+                    return Mono.just(peers);
                 }
             },
             time.workers());
@@ -70,7 +72,7 @@ class KeyRulesTest {
 
     @Test
     void besideAnEarlierReleaseATransactionIsRejectedAndLeavesNoWish() {
-        holdup = new Holdup(List.of("old"), List.of("away"));
+        peers = Map.of("old", OptionalInt.of(3), "away", OptionalInt.empty());
 
         assertThatThrownBy(() -> propose().getNow(null))
                 .cause()
@@ -83,25 +85,37 @@ class KeyRulesTest {
 
     @Test
     void aSilentMemberIsNamedAndALaterTrySucceeds() {
-        holdup = new Holdup(List.of(), List.of("away"));
+        peers = Map.of("away", OptionalInt.empty());
         assertThatThrownBy(() -> propose().getNow(null))
                 .cause()
                 .isInstanceOf(RaftException.Overloaded.class)
                 .hasMessageEndingWith("have not answered: away");
 
-        holdup = new Holdup(List.of(), List.of());
+        peers = Map.of("away", OptionalInt.of(5));
         assertThat(propose()).isCompleted();
     }
 
     @Test
-    void aCancelledCallerLeavesNoWish() {
-        holdup = new Holdup(List.of("old"), List.of());
-        rules.propose(PUT).subscribe().dispose();
-        assertThat(state.wantedVersion()).isEqualTo(5);
+    void onceTheVersionIsInForceNobodyWaitsForASilentMember() {
+        version = 5;
+        peers = Map.of("away", OptionalInt.empty());
 
-        time.pass(Duration.ofSeconds(3));
+        assertThat(rules.agree().toFuture()).isCompleted();
+    }
 
-        assertThat(state.wantedVersion()).isEqualTo(2);
+    @Test
+    void aStoreThatBeginsWithDeadlinesWantsTheVersionAtOnce() {
+        KeyValueStore store = new KeyValueStore();
+        ServedState served = new ServedState();
+        served.serve(store);
+        assertThat(served.machine().wantedVersion()).isEqualTo(2);
+        KeyTransaction timed = KeyTransaction.newBuilder()
+                .addSteps(PUT.getTransaction().getSteps(0).toBuilder().setTtlMillis(1_000))
+                .build();
+
+        store.apply(new Committed<>(1, 1, Instant.EPOCH, 1, Commands.transaction(timed)));
+
+        assertThat(served.machine().wantedVersion()).isEqualTo(5);
     }
 
     private CompletableFuture<?> propose() {

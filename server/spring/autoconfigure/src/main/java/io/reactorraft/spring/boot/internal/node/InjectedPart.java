@@ -10,6 +10,8 @@ import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.stream.Position;
 import io.reactorraft.stream.Positioned;
 import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,5 +83,10 @@ final class InjectedPart<S extends StateMachine<C, R>, C, R> implements RaftPart
     @Override
     public Mono<Instant> time() {
         return early.afterFirstGroup(part.time());
+    }
+
+    @Override
+    public Mono<Map<String, OptionalInt>> versionsOfPeers() {
+        return early.afterFirstGroup(part.versionsOfPeers());
     }
 }
