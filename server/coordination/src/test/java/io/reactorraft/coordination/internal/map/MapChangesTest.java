@@ -8,8 +8,6 @@ import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Entry;
 import io.reactorraft.coordination.Grant;
-import io.reactorraft.coordination.Job;
-import io.reactorraft.coordination.Schedule;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.Transaction;
 import io.reactorraft.coordination.TransactionResult;
@@ -25,7 +23,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
 /** Transactions, registrations and their events on a member, in virtual time. */
@@ -102,27 +99,6 @@ class MapChangesTest {
                         Map.of("a", new Entry<>("1", first)),
                         Map.of("a", new Entry<>("2", second - 1), "b", new Entry<>("2", second)));
         assertThat(shown.get(0)).containsEntry("a", new Entry<>("1", first)).doesNotContainKey("b");
-    }
-
-    @Test
-    void aJobWritesUnderItsGrantOnlyWhileItsRunLasts() {
-        List<Mono<TransactionResult>> writes = new ArrayList<>();
-        Sinks.Empty<Void> end = Sinks.empty();
-        process.schedule(Job.of("report", Schedule.fixedDelay(Duration.ofDays(1), Duration.ZERO)), firing -> {
-                    writes.add(map.transaction()
-                            .ifHeld(firing.grant())
-                            .put("a", "1")
-                            .commit());
-                    return end.asMono();
-                })
-                .subscribe();
-        group.pass(Duration.ofSeconds(3));
-        assertThat(await(writes.get(0)).applied()).isTrue();
-
-        end.tryEmitEmpty();
-        group.pass(Duration.ofSeconds(3));
-
-        assertThat(await(writes.get(0)).applied()).isFalse();
     }
 
     @Test

@@ -7,9 +7,14 @@ import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Entry;
+import io.reactorraft.coordination.Firing;
+import io.reactorraft.coordination.Job;
+import io.reactorraft.coordination.Schedule;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.TestCoordination;
+import io.reactorraft.coordination.TransactionResult;
 import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.store.SortedTree;
 import io.reactorraft.coordination.store.Versioned;
 import java.time.Duration;
@@ -23,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
 class SharedMapTest {
@@ -76,6 +82,27 @@ class SharedMapTest {
         absolute.put("a", 7L).block(PATIENCE);
 
         assertThat(absolute.get("a").map(Entry::value).block(PATIENCE)).isEqualTo(7);
+    }
+
+    @Test
+    void aJobWritesUnderItsGrantOnlyWhileItsRunLasts() {
+        Sinks.One<Firing> began = Sinks.one();
+        Sinks.Empty<Void> end = Sinks.empty();
+        one.schedule(Job.of("report", Schedule.fixedDelay(Duration.ofDays(1), Duration.ZERO)), firing -> {
+                    began.tryEmitValue(firing);
+                    return end.asMono();
+                })
+                .subscribe();
+        Mono<Boolean> write = began.asMono()
+                .flatMap(firing ->
+                        limits.transaction().ifHeld(firing.grant()).put("a", 1L).commit())
+                .map(TransactionResult::applied);
+        assertThat(write.block(PATIENCE)).isTrue();
+
+        end.tryEmitEmpty();
+        group.await(state -> state.names(Kind.LOCK).requests() == 0);
+
+        assertThat(write.block(PATIENCE)).isFalse();
     }
 
     @Test
