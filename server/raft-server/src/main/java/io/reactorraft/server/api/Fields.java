@@ -38,6 +38,10 @@ public class Fields {
         return data.hasNonNull(name);
     }
 
+    boolean isText(String name) {
+        return data.path(name).isTextual();
+    }
+
     boolean requiredFlag(String name) {
         if (!data.path(name).isBoolean()) {
             throw Problem.invalid(where + name, "must be true or false");

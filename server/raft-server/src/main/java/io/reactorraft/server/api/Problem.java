@@ -105,6 +105,16 @@ public final class Problem extends RuntimeException {
                 new Details(false, null, null, null, null, allowed));
     }
 
+    /** For a put or a delete that was made as a transaction. Its request has no list of conditions to point at. */
+    public Problem ofSingleWrite() {
+        return condition == null
+                ? this
+                : new Problem(
+                        type,
+                        String.valueOf(getMessage()),
+                        new Details(false, null, null, details.revision, null, null));
+    }
+
     public ProblemType type() {
         return type;
     }

@@ -113,6 +113,11 @@ public final class TransactionDocument {
 
     private static ByteString value(Fields put) {
         if (kindOf(put, List.of("value", "text")).equals("value")) {
+            // Without padding, most plain words and numbers would pass for base64.
+            if (put.isText("value") && put.requiredText("value").length() % 4 != 0) {
+                throw Problem.invalid(
+                        put.path("value"), "must be base64 with padding; plain text belongs in the field text");
+            }
             return UnsafeByteOperations.unsafeWrap(put.bytes("value", Commands.MAX_VALUE_BYTES));
         }
         ByteString text = ByteString.copyFromUtf8(put.requiredText("text"));

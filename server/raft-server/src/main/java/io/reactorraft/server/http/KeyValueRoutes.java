@@ -103,6 +103,7 @@ record KeyValueRoutes(Readiness gate, PortAccess door) {
                 .map(value -> TransactionDocument.withOptions(Commands.put(key, value, condition), options))
                 .map(put -> Operations.once(idempotencyKey, put))
                 .flatMap(command -> change(replica, command, exchange))
+                .onErrorMap(Problem.class, Problem::ofSingleWrite)
                 .map(result -> Answer.json(Documents.put(result))
                         .with(HttpHeaderNames.ETAG, EntityTags.tag(result.getRevision())));
     }
@@ -113,6 +114,7 @@ record KeyValueRoutes(Readiness gate, PortAccess door) {
         Fields options = options(exchange, Set.of("lock", "fence"));
         Command delete = TransactionDocument.withOptions(Commands.delete(key, Conditions.ofChange(exchange)), options);
         return change(replica, Operations.once(idempotencyKey(exchange), delete), exchange)
+                .onErrorMap(Problem.class, Problem::ofSingleWrite)
                 .map(result -> Answer.json(Documents.deleted(result)));
     }
 

@@ -133,6 +133,7 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
         ByteString value = UnsafeByteOperations.unsafeWrap(request.bytes("value", Commands.MAX_VALUE_BYTES));
         Command put = Commands.put(key(request), value, condition(request));
         return write(replica, request, TransactionDocument.withOptions(put, request))
+                .onErrorMap(Problem.class, Problem::ofSingleWrite)
                 .map(Documents::put);
     }
 
@@ -141,6 +142,7 @@ record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
         request.only(OF_A_DELETE);
         Command delete = Commands.delete(key(request), condition(request));
         return write(replica, request, TransactionDocument.withOptions(delete, request))
+                .onErrorMap(Problem.class, Problem::ofSingleWrite)
                 .map(Documents::deleted);
     }
 

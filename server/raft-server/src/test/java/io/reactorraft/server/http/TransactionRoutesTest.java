@@ -48,7 +48,7 @@ class TransactionRoutesTest {
                         Map.entry("{'then':[7]}", "then[0]"),
                         Map.entry("{'then':[{'put':'a'}]}", "then[0]"),
                         Map.entry("{'then':[{'put':'a','text':''},{'delete':'/b'}]}", "then[1].delete"),
-                        Map.entry("{'then':[{'put':'a','value':'4'}]}", "then[0].value"),
+                        Map.entry("{'then':[{'put':'a','value':'100'}]}", "then[0].value"),
                         Map.entry("{'then':[{'put':'a','text':'','ttl':'366d'}]}", "then[0].ttl"),
                         Map.entry("{'then':[{'put':'a','text':'','ttl':'1s','session':1}]}", "then[0].ttl"),
                         Map.entry("{'then':[{'delete':'a','ttl':'1s'}]}", "then[0].ttl"),
@@ -112,7 +112,8 @@ class TransactionRoutesTest {
         server.delete("/v1/sessions/" + session);
 
         server.put("/v1/kv/a?session=" + session, "2").isProblem(410, "session-ended", "no");
-        server.put("/v1/kv/a?ttl=keep", "3").isProblem(412, "precondition", "no");
+        JsonNode ended = server.put("/v1/kv/a?ttl=keep", "3").isProblem(412, "precondition", "no");
+        assertThat(ended.has("field")).isFalse();
         assertThat(server.get("/v1/kv/a").status()).isEqualTo(404);
     }
 
