@@ -51,9 +51,9 @@ public final class GroupClock {
     private final Map<String, Measured> outdated = new HashMap<>();
     private long outdatedSince;
     private @Nullable Long own;
-    private Range reached = new Range(NEVER, UNKNOWN);
+    private volatile Range reached = new Range(NEVER, UNKNOWN);
     private volatile Range passed = new Range(NEVER, UNKNOWN);
-    private boolean areMostKnown = true;
+    private volatile boolean areMostKnown = true;
     private @Nullable Long ledSince;
     private long logMillisThen;
     private @Nullable Long aheadSince;
@@ -159,12 +159,23 @@ public final class GroupClock {
         long continued = logMillisThen == 0 ? NEVER : logMillisThen + passedSince; // the log's time, had it gone on
         long agreed = here;
         if (areMostKnown) {
-            agreed = reached.nearest(here - now) + now;
+            agreed = byMostClocks(here, now);
             agreed = agreed < here ? Math.min(here, Math.max(agreed, continued)) : agreed;
         } else if (logMillisThen > 0 && passedSince < FIRST_PROBES.toMillis()) {
             agreed = Math.min(here, continued);
         }
         return Math.abs(agreed - here) <= TOLERANCE.toMillis() ? here : agreed;
+    }
+
+    /**
+     * The latest time that most clocks have reached. If only two of three clocks are known, that is the time of the earlier clock. But a
+     * clock that is far behind the log is the wrong one of the two, so the later clock decides then.
+     */
+    private long byMostClocks(long here, long now) {
+        long earlier = reached.nearest(here - now) + now;
+        Range later = passed;
+        boolean isBehindTheLog = logMillis.getAsLong() - earlier > RuntimeState.MOST_AHEAD_MILLIS;
+        return isBehindTheLog && later.lowest != UNKNOWN ? later.nearest(here - now) + now : earlier;
     }
 
     /**
@@ -185,8 +196,7 @@ public final class GroupClock {
     public Instant estimate() {
         long here = clock.millis();
         long now = monotonicMillis();
-        Range allowed = passed;
-        long agreed = allowed.lowest == UNKNOWN ? here : allowed.nearest(here - now) + now;
+        long agreed = areMostKnown ? byMostClocks(here, now) : here;
         long time = Math.abs(agreed - here) <= TOLERANCE.toMillis() ? here : agreed;
         return Instant.ofEpochMilli(Math.max(time, logMillis.getAsLong()));
     }

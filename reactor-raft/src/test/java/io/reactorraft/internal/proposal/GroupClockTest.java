@@ -65,6 +65,42 @@ class GroupClockTest {
         assertThat(clock.stamp()).as(why).isEqualTo(LOG + expected * HOUR);
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+                     25,   1, 1, 1, this clock is ahead
+                    -23,   1, 1, 1, this clock is behind
+                      1,  25, 1, 1, a peer is ahead
+                     25,   1,  , 1, of two clocks the earlier one counts
+                      1,  25,  , 1, the same
+                    -23,   1,  , 1, but not a clock that is behind the log
+                      1, -23,  , 1, the same
+                    """)
+    void theEstimateIsTheTimeThatAnEntryGets(long own, long second, @Nullable Long third, long expected, String why) {
+        ownMillis = LOG + own * HOUR;
+        look(LOG + second * HOUR, third == null ? null : LOG + third * HOUR);
+        assertThat(clock.estimate().toEpochMilli())
+                .as(why)
+                .isEqualTo(LOG + expected * HOUR)
+                .isEqualTo(clock.stamp());
+    }
+
+    @Test
+    void theEstimateGoesOnBetweenTwoProbesThoughThisClockIsSet() {
+        look(LOG, LOG);
+        nanos += Duration.ofMillis(700).toNanos();
+        ownMillis += HOUR;
+        assertThat(clock.estimate().toEpochMilli()).isEqualTo(LOG + 700);
+    }
+
+    @Test
+    void withoutOtherClocksTheEstimateIsThisClockButNeverBeforeTheLog() {
+        look(null, null);
+        ownMillis = LOG + HOUR;
+        assertThat(clock.estimate().toEpochMilli()).isEqualTo(ownMillis);
+        ownMillis = LOG - HOUR;
+        assertThat(clock.estimate().toEpochMilli()).isEqualTo(LOG);
+    }
+
     @Test
     void aClockThatIsSetBetweenTwoProbesMovesNothing() {
         look(LOG, LOG);
@@ -110,5 +146,6 @@ class GroupClockTest {
         ownMillis = LOG + 9_000;
         look(LOG, LOG);
         assertThat(clock.stamp()).isEqualTo(ownMillis);
+        assertThat(clock.estimate().toEpochMilli()).isEqualTo(ownMillis);
     }
 }
