@@ -39,6 +39,7 @@ class CommandsTest {
             cluster --settle 3601              | --settle must be 0 to 3600 seconds, got 3601.0
             cluster --seconds NaN              | --seconds must be up to 3600, got NaN
             compare locks --contenders raft    | --contenders of locks are reactor-raft, reactor-raft-client,
+            compare locks --contenders reactor-raft-client@pom.xml | copy it to raft-server.jar
             compare locks --turns 0            | --turns must be 1 to 1000, got 0
             compare writes --delay 0,101       | --delay must be 0 to 100 ms, got 101.0
             compare writes --loads lock-1      | --loads of writes are write-N, read-N

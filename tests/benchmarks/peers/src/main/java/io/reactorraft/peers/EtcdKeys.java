@@ -4,6 +4,8 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.maintenance.StatusResponse;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.PutOption;
 import io.reactorraft.benchmarks.load.Contender;
 import io.reactorraft.benchmarks.load.Pause;
 import io.reactorraft.benchmarks.load.Place;
@@ -21,15 +23,19 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code etcd} on the PATH, or a client with jetcd that is connected to the leader alone. */
-public final class EtcdKeys implements Contender.Writes, Contender.Reads {
+public final class EtcdKeys implements Contender.KeyValues {
     private @Nullable KV keys;
+    private @Nullable PutOption leased;
     private int next;
 
-    public EtcdKeys(Place place) throws IOException, InterruptedException {
+    public EtcdKeys(Place place) throws IOException, InterruptedException, ExecutionException {
         if (place.isMember()) {
             ServerProgram.start(serve(place));
         } else {
-            keys = Client.builder().endpoints(leader(place)).build().getKVClient();
+            Client client = Client.builder().endpoints(leader(place)).build();
+            keys = client.getKVClient();
+            long lease = client.getLeaseClient().grant(TIME_TO_LIVE.toSeconds()).get().getID();
+            leased = PutOption.builder().withLeaseId(lease).build();
         }
     }
 
@@ -68,6 +74,24 @@ public final class EtcdKeys implements Contender.Writes, Contender.Reads {
     @Override
     public CompletionStage<?> write(byte[] command) {
         return Objects.requireNonNull(keys).put(key(), ByteSequence.from(command));
+    }
+
+    @Override
+    public CompletionStage<?> writeBoth(byte[] first, byte[] second) {
+        return Objects.requireNonNull(keys).txn().Then(put(first), put(second)).commit();
+    }
+
+    private Op put(byte[] value) {
+        return Op.put(key(), ByteSequence.from(value), PutOption.DEFAULT);
+    }
+
+    /**
+     * In etcd, a key expires with its lease. All puts share a lease that was granted before, which is etcd's cheapest way. A deadline for
+     * each key, as Reactor Raft keeps it, would cost etcd a second request for each put.
+     */
+    @Override
+    public CompletionStage<?> writeExpiring(byte[] value) {
+        return Objects.requireNonNull(keys).put(key(), ByteSequence.from(value), Objects.requireNonNull(leased));
     }
 
     @Override

@@ -66,7 +66,8 @@ public final class CompareCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME[@JAR]",
             description =
-                    "The systems (default: all of the subject). @JAR takes ours from the benchmarks.jar of another build.")
+                    "The systems (default: all of the subject). @JAR takes ours from the benchmarks.jar of another build, "
+ + "and its servers from the raft-server.jar in the same folder.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -247,7 +248,11 @@ public final class CompareCommand implements Callable<Integer> {
         }
         require(!entrant.isPeer(), "only Reactor Raft can come from another build; got " + text);
         require(Files.isRegularFile(Path.of(parts[1])), "there is no file " + parts[1]);
-        return entrant.from(parts[1]);
+        Entrant other = entrant.from(parts[1]);
+        require(
+                !other.needsServerJar() || Files.isRegularFile(other.serverJar(serverJar)),
+                text + " needs that build's server: copy it to " + other.serverJar(serverJar));
+        return other;
     }
 
     private void measureWarm(List<Entrant> entrants, List<Load> loads) throws InterruptedException, IOException {
@@ -366,7 +371,7 @@ public final class CompareCommand implements Callable<Integer> {
 
     private RunningSystem start(Entrant entrant, List<String> java, RunScope scope) {
         java.addAll(flags);
-        java.add("-D" + RaftClientKeys.SERVER_JAR + "=" + serverJar);
+        java.add("-D" + RaftClientKeys.SERVER_JAR + "=" + entrant.serverJar(serverJar));
         java.add("-D" + GroupMember.COUNT + "=" + (subject == Subject.GROUPS ? groups : 1));
         if (subject == Subject.DISK) {
             java.addAll(RunningStores.flags(state, ContenderMain.COMMAND_BYTES));

@@ -62,6 +62,15 @@ record Entrant(
         return new Entrant(name + "@" + Path.of(jar).getFileName(), contender, members, clients, jar);
     }
 
+    /** The server of another build lies beside that build's {@code benchmarks.jar}. */
+    Path serverJar(Path ofThisBuild) {
+        return build == null ? ofThisBuild : Path.of(build).resolveSibling("raft-server.jar");
+    }
+
+    boolean needsServerJar() {
+        return !isPeer() && clients > 0;
+    }
+
     String classPath(Path peers) {
         if (isPeer()) {
             return peers.toString();

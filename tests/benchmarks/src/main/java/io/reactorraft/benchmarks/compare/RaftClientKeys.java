@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** A {@code raft-server}, or a client that writes and reads its keys. */
-public final class RaftClientKeys implements Contender.Writes, Contender.Reads {
+public final class RaftClientKeys implements Contender.KeyValues {
     /** The system property that names the server's jar. */
     static final String SERVER_JAR = "benchmarks.server-jar";
 
@@ -51,6 +51,16 @@ public final class RaftClientKeys implements Contender.Writes, Contender.Reads {
     @Override
     public CompletionStage<?> write(byte[] command) {
         return Objects.requireNonNull(keys).put(key(), command).toFuture();
+    }
+
+    @Override
+    public CompletionStage<?> writeBoth(byte[] first, byte[] second) {
+        return Objects.requireNonNull(keys).transaction().put(key(), first).put(key(), second).commit().toFuture();
+    }
+
+    @Override
+    public CompletionStage<?> writeExpiring(byte[] value) {
+        return Objects.requireNonNull(keys).put(key(), value, TIME_TO_LIVE).toFuture();
     }
 
     @Override

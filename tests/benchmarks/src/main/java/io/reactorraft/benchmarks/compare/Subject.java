@@ -41,9 +41,12 @@ enum Subject {
             Entrant.ours("reactor-raft-unsynced", RaftLocks.Unsynced.class),
             Entrant.peer("hazelcast", "HazelcastLocks", 0),
             Entrant.peer("spring-jdbc", "JdbcLocks", 2).withOneServer()),
-    /** Keys that one client writes and reads at three servers. */
+    /**
+     * Keys that one client writes and reads at three servers. {@code transaction-N} puts two keys at once, and
+     * {@code ttl-N} puts a key with a time to live.
+     */
     CLIENTS(
-            "write-1,write-64,read-64",
+            "write-1,write-64,read-64,transaction-64,ttl-64",
             Entrant.ours("reactor-raft", RaftClientKeys.class, 1),
             Entrant.peer("etcd", "EtcdKeys", 1)),
     /** The first locks of new JVMs without flags. Each turn starts new processes. */

@@ -1,5 +1,6 @@
 package io.reactorraft.benchmarks.load;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongConsumer;
@@ -25,6 +26,18 @@ public interface Contender {
     /** A system with linearizable reads. */
     interface Reads extends Contender {
         CompletionStage<?> read() throws Exception;
+    }
+
+    /** A key-value store with transactions and with keys that expire. */
+    interface KeyValues extends Writes, Reads {
+        /** Long enough that no key expires in another system's turn. */
+        Duration TIME_TO_LIVE = Duration.ofDays(1);
+
+        /** Puts two keys in one transaction without conditions. */
+        CompletionStage<?> writeBoth(byte[] first, byte[] second) throws Exception;
+
+        /** Puts a key that expires after {@link #TIME_TO_LIVE}. */
+        CompletionStage<?> writeExpiring(byte[] value) throws Exception;
     }
 
     /** A system whose committed commands can be read again. */

@@ -127,6 +127,12 @@ public final class ContenderMain {
         if (kind.equals("read") && contender instanceof Contender.Reads system) {
             return driver(system::read).run(callers, settle, window, onMeasure).line();
         }
+        if (kind.equals("transaction") && contender instanceof Contender.KeyValues system) {
+            return driver(() -> system.writeBoth(command(), command())).run(callers, settle, window, onMeasure).line();
+        }
+        if (kind.equals("ttl") && contender instanceof Contender.KeyValues system) {
+            return driver(() -> system.writeExpiring(command())).run(callers, settle, window, onMeasure).line();
+        }
         if (contender instanceof Contender.Locks system) {
             return new LockLoad(system, place, kind)
                     .run(callers, settle, window, onMeasure)
