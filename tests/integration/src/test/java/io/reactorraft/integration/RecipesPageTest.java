@@ -74,7 +74,12 @@ class RecipesPageTest {
 
     @BeforeEach
     void leaveOnlyAnOldSetting() {
-        before = requireNonNull(keys.transaction().deletePrefix("config/").put("config/db/user", "old").commit().block(SOON)).revision();
+        before = requireNonNull(keys.transaction()
+                        .deletePrefix("config/")
+                        .put("config/db/user", "old")
+                        .commit()
+                        .block(SOON))
+                .revision();
     }
 
     @Test
@@ -82,27 +87,33 @@ class RecipesPageTest {
         String source = Files.readString(Path.of("src/test/java/io/reactorraft/integration/RecipesPageTest.java"));
 
         assertThat(blocks("sh")).hasSize(4);
-        assertThat(blocks("java")).isNotEmpty().allSatisfy(example -> assertThat(source).containsIgnoringWhitespaces(example));
+        assertThat(blocks("java"))
+                .isNotEmpty()
+                .allSatisfy(example -> assertThat(source).containsIgnoringWhitespaces(example));
     }
 
     @Test
     void curlReplacesAFolderInOneCommit() throws IOException {
-        assertThat(run("/v1/transactions", true)).contains("config/db/host", "config/db/port").doesNotContain("config/db/user");
+        assertThat(run("/v1/transactions", true))
+                .contains("config/db/host", "config/db/port")
+                .doesNotContain("config/db/user");
         assertThat(commits("config/db/").blockFirst(SOON)).isEqualTo("WRITTEN user=null host=db2 port=5433");
     }
 
     @Test
     void javaSeesOnlyWholeConfigurations() {
-Mono<TransactionResult> replaced = keys.transaction()
-        .deletePrefix("config/db/")
-        .put("config/db/host", "db2")
-        .put("config/db/port", "5433")
-        .commit();
+        Mono<TransactionResult> replaced = keys.transaction()
+                .deletePrefix("config/db/")
+                .put("config/db/host", "db2")
+                .put("config/db/port", "5433")
+                .commit();
 
-Flux<Map<String, String>> settings = keys.revision()
-        .flatMapMany(now -> keys.commits("config/db/", now + 1).map(Commit::revision).startWith(now))
-        .concatMap(revision -> keys.range("config/db/", revision).collectMap(KeyValue::key, KeyValue::value))
-        .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, Duration.ofSeconds(1)));
+        Flux<Map<String, String>> settings = keys.revision()
+                .flatMapMany(now -> keys.commits("config/db/", now + 1)
+                        .map(Commit::revision)
+                        .startWith(now))
+                .concatMap(revision -> keys.range("config/db/", revision).collectMap(KeyValue::key, KeyValue::value))
+                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, Duration.ofSeconds(1)));
 
         StepVerifier.create(settings)
                 .expectNext(Map.of("config/db/user", "old"))
@@ -125,13 +136,19 @@ Flux<Map<String, String>> settings = keys.revision()
     @Test
     void javaWritesUnderTheLockThatThePageNames() {
         Mono<String> countStock = Mono.fromCallable(() -> {
-            assertThat(servers.members().send("n1", "GET", "/v1/locks", "").body()).contains("\"default/stock\"");
-            return "39";
-        }).subscribeOn(Schedulers.boundedElastic());
-Mono<TransactionResult> counted = client.coordination()
-        .lock("stock")
-        .hold(grant -> countStock.flatMap(amount ->
-                keys.transaction().ifHeld(grant).put("stock/tea", amount).commit()));
+                    assertThat(servers.members()
+                                    .send("n1", "GET", "/v1/locks", "")
+                                    .body())
+                            .contains("\"default/stock\"");
+                    return "39";
+                })
+                .subscribeOn(Schedulers.boundedElastic());
+        Mono<TransactionResult> counted = client.coordination()
+                .lock("stock")
+                .hold(grant -> countStock.flatMap(amount -> keys.transaction()
+                        .ifHeld(grant)
+                        .put("stock/tea", amount)
+                        .commit()));
 
         assertThat(counted.map(TransactionResult::applied).block(SOON)).isTrue();
         assertThat(keys.get("stock/tea").map(KeyValue::value).block(SOON)).isEqualTo("39");
@@ -148,10 +165,10 @@ Mono<TransactionResult> counted = client.coordination()
 
     @Test
     void javaRegistersAServiceUntilItIsCancelled() {
-Disposable listed = keys.register("services/orders/1", "10.0.0.7:8080")
-        .doOnError(error -> log.warn("The service is not registered", error))
-        .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, Duration.ofSeconds(1)))
-        .subscribe();
+        Disposable listed = keys.register("services/orders/1", "10.0.0.7:8080")
+                .doOnError(error -> log.warn("The service is not registered", error))
+                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, Duration.ofSeconds(1)))
+                .subscribe();
 
         StepVerifier.create(commits("services/orders/"))
                 .expectNext("WRITTEN 1=10.0.0.7:8080")
@@ -163,18 +180,26 @@ Disposable listed = keys.register("services/orders/1", "10.0.0.7:8080")
 
     /** The commits since this test began, each as its cause and its changes. */
     private Flux<String> commits(String prefix) {
-        return keys.commits(prefix, before + 1).map(commit -> commit.changes().stream()
-                .map(change -> change.key().substring(prefix.length()) + "=" + change.value())
-                .collect(Collectors.joining(" ", commit.cause() + " ", "")));
+        return keys.commits(prefix, before + 1)
+                .map(commit -> commit.changes().stream()
+                        .map(change -> change.key().substring(prefix.length()) + "=" + change.value())
+                        .collect(Collectors.joining(" ", commit.cause() + " ", "")));
     }
 
     /** Runs the script that has this text, without its pauses, and returns its output. The programs that it calls see its variables. */
     private static String run(String text, boolean succeeds) throws IOException {
         List<String> blocks = blocks("sh");
         String script = "set -a; sleep() { :; }\n"
-                + blocks.get(0).replace("http://127.0.0.1:8001", servers.members().uri("n1", "").toString())
-                + blocks.stream().filter(block -> block.contains(text)).findFirst().orElseThrow();
-        try (ServerProcess shell = ServerProcess.runIn(directory, directory.resolve("logs"), "recipe", List.of("sh", "-c", script))) {
+                + blocks.get(0)
+                        .replace(
+                                "http://127.0.0.1:8001",
+                                servers.members().uri("n1", "").toString())
+                + blocks.stream()
+                        .filter(block -> block.contains(text))
+                        .findFirst()
+                        .orElseThrow();
+        try (ServerProcess shell =
+                ServerProcess.runIn(directory, directory.resolve("logs"), "recipe", List.of("sh", "-c", script))) {
             assertThat(shell.awaitExit(SOON) == 0).as(shell.everything()).isEqualTo(succeeds);
             return shell.everything();
         }
@@ -186,6 +211,10 @@ Disposable listed = keys.register("services/orders/1", "10.0.0.7:8080")
     }
 
     private static List<String> blocks(String language) throws IOException {
-        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(PAGE)).results().map(block -> block.group(1)).toList();
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(PAGE))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
     }
 }

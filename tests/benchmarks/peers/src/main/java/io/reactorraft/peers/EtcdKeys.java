@@ -34,7 +34,10 @@ public final class EtcdKeys implements Contender.KeyValues {
         } else {
             Client client = Client.builder().endpoints(leader(place)).build();
             keys = client.getKVClient();
-            long lease = client.getLeaseClient().grant(TIME_TO_LIVE.toSeconds()).get().getID();
+            long lease = client.getLeaseClient()
+                    .grant(TIME_TO_LIVE.toSeconds())
+                    .get()
+                    .getID();
             leased = PutOption.builder().withLeaseId(lease).build();
         }
     }

@@ -55,7 +55,12 @@ public final class RaftClientKeys implements Contender.KeyValues {
 
     @Override
     public CompletionStage<?> writeBoth(byte[] first, byte[] second) {
-        return Objects.requireNonNull(keys).transaction().put(key(), first).put(key(), second).commit().toFuture();
+        return Objects.requireNonNull(keys)
+                .transaction()
+                .put(key(), first)
+                .put(key(), second)
+                .commit()
+                .toFuture();
     }
 
     @Override

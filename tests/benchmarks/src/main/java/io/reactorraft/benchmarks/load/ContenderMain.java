@@ -128,10 +128,14 @@ public final class ContenderMain {
             return driver(system::read).run(callers, settle, window, onMeasure).line();
         }
         if (kind.equals("transaction") && contender instanceof Contender.KeyValues system) {
-            return driver(() -> system.writeBoth(command(), command())).run(callers, settle, window, onMeasure).line();
+            return driver(() -> system.writeBoth(command(), command()))
+                    .run(callers, settle, window, onMeasure)
+                    .line();
         }
         if (kind.equals("ttl") && contender instanceof Contender.KeyValues system) {
-            return driver(() -> system.writeExpiring(command())).run(callers, settle, window, onMeasure).line();
+            return driver(() -> system.writeExpiring(command()))
+                    .run(callers, settle, window, onMeasure)
+                    .line();
         }
         if (contender instanceof Contender.Locks system) {
             return new LockLoad(system, place, kind)
