@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,8 +51,8 @@ class RecipesPageTest {
     static Path directory;
 
     private static ServersForClients servers;
-    private static RaftClient client;
 
+    private final RaftClient client = newClient();
     private final Keys<String> keys = client.keys(Codec.utf8());
 
     private long before;
@@ -59,17 +60,21 @@ class RecipesPageTest {
     @BeforeAll
     static void start() {
         servers = new ServersForClients(directory, 1);
-        client = servers.client(List.of("n1")).build();
         servers.startAll(ServerProcess.server());
     }
 
     @AfterAll
     static void stop() {
-        try {
-            client.close().block(SOON);
-        } finally {
-            servers.close();
-        }
+        servers.close();
+    }
+
+    private static RaftClient newClient() {
+        return servers.client(List.of("n1")).build();
+    }
+
+    @AfterEach
+    void closeClient() {
+        client.close().block(SOON);
     }
 
     @BeforeEach
