@@ -306,6 +306,34 @@ class LockCommandTest {
         }
     }
 
+    @Test
+    void theWriteOfThePageIsMadeUnderItsLock() throws IOException {
+        try (ServerProcess ran = paste("sh", "--if-held")) {
+            assertThat(ran.awaitExit(SOON)).as(ran.everything()).isZero();
+            assertThat(cluster.get("n1", "/v1/kv/prices/tea").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aRegisteredServiceOutlivesItsSessionAndTakesItsKeyAlong() throws IOException {
+        script("orders.sh", WORKER + "orders; exit 7");
+        try (ServerProcess ran = paste("sh", "raft-server register")) {
+            ProcessHandle service = worker("orders");
+            String first = registeredSessions().get(0);
+            endSession(first);
+            await(() -> ran.everything().contains("is registered again") || !ran.alive());
+            assertThat(registeredSessions()).as(ran.everything()).hasSize(1).doesNotContain(first);
+            assertThat(works(service)).isTrue();
+            Files.delete(directory.resolve("orders"));
+            assertThat(ran.awaitExit(SOON)).as(ran.everything()).isEqualTo(7);
+            assertThat(cluster.get("n1", "/v1/kv/services/orders/i1").status()).isEqualTo(404);
+        }
+    }
+
+    private static List<String> registeredSessions() throws IOException {
+        return cluster.get("n1", "/v1/kv?prefix=services/").json().findValuesAsText("session");
+    }
+
     /** Runs the block of the page that has this text, with the addresses of the cluster. */
     private static ServerProcess paste(String shell, String text) throws IOException {
         script("raft-server", "exec " + quoted(QuickStart.jar()) + " \"$@\"");
@@ -314,7 +342,7 @@ class LockCommandTest {
                 .results()
                 .map(block -> block.group(1))
                 .toList();
-        assertThat(blocks).as("each block has a test").hasSize(4);
+        assertThat(blocks).as("each block has a test").hasSize(6);
         String lines = blocks.stream()
                 .filter(block -> block.contains(text))
                 .findFirst()
@@ -370,8 +398,10 @@ class LockCommandTest {
     }
 
     private static void endSessionOf(String lock) throws IOException {
-        String session =
-                cluster.get("n1", "/v1/locks/" + lock).json().path("session").asText();
+        endSession(cluster.get("n1", "/v1/locks/" + lock).json().path("session").asText());
+    }
+
+    private static void endSession(String session) throws IOException {
         try {
             cluster.http()
                     .send(

@@ -14,13 +14,18 @@ import io.reactorraft.server.cli.console.Messages;
 import io.reactorraft.server.cli.console.OutputLostException;
 import io.reactorraft.server.cli.console.Results;
 import io.reactorraft.server.cli.console.RootCommand;
+import io.reactorraft.server.cli.keys.CompactCommand;
 import io.reactorraft.server.cli.keys.DeleteCommand;
 import io.reactorraft.server.cli.keys.GetCommand;
+import io.reactorraft.server.cli.keys.ImportCommand;
 import io.reactorraft.server.cli.keys.PutCommand;
 import io.reactorraft.server.cli.keys.RangeCommand;
+import io.reactorraft.server.cli.keys.TransactionCommand;
 import io.reactorraft.server.cli.keys.WatchCommand;
+import io.reactorraft.server.cli.lock.JobCommand;
 import io.reactorraft.server.cli.lock.ListCommand;
 import io.reactorraft.server.cli.lock.LockCommand;
+import io.reactorraft.server.cli.lock.RegisterCommand;
 import io.reactorraft.server.cli.offline.CertsCommand;
 import io.reactorraft.server.cli.offline.RestoreCommand;
 import io.reactorraft.server.cli.offline.WalCommand;
@@ -88,7 +93,7 @@ public final class CommandLineInterface {
      * @param out where results go. Where it is a {@link java.io.FileOutputStream}, a write that fails is an exit code
      */
     public static int run(String[] arguments, Map<String, String> environment, OutputStream out, PrintStream err) {
-        return execute(LockCommand.withEndOfFlags(arguments), environment, out, new Messages(err));
+        return execute(JobCommand.withEndOfFlags(arguments), environment, out, new Messages(err));
     }
 
     private static int execute(String[] arguments, Map<String, String> environment, OutputStream out, PrintStream err) {
@@ -159,11 +164,15 @@ public final class CommandLineInterface {
                 .addSubcommand(new DemoCommand())
                 .addSubcommand(new CertsCommand())
                 .addSubcommand(new CheckConfigCommand())
-                .addSubcommand(new PutCommand())
+                .addSubcommand(new PutCommand(environment))
                 .addSubcommand(new GetCommand())
-                .addSubcommand(new DeleteCommand())
+                .addSubcommand(new DeleteCommand(environment))
                 .addSubcommand(new RangeCommand())
                 .addSubcommand(new WatchCommand())
+                .addSubcommand(new TransactionCommand(environment))
+                .addSubcommand(new ImportCommand())
+                .addSubcommand(new CompactCommand())
+                .addSubcommand(new RegisterCommand())
                 .addSubcommand(new LockCommand())
                 .addSubcommand(new ListCommand.Locks())
                 .addSubcommand(new ListCommand.Sessions())

@@ -6,6 +6,7 @@ import io.reactorraft.server.text.SettingText;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -25,6 +26,7 @@ final class WrongUsage {
             "list", "range",
             "keys", "range",
             "export", "range -o json for the keys, or backup for the whole store",
+            "txn", "transaction",
             "start", "serve");
 
     private WrongUsage() {}
@@ -83,10 +85,11 @@ final class WrongUsage {
         return "";
     }
 
-    /** Only then may what looks like a flag be meant as a key or a value. A file can stand for the value. */
+    /** Only then may what looks like a flag be meant as a key or a value. A file can stand for the value, and a prefix for the key. */
     private static boolean lacksAParameter(CommandSpec spec) {
-        OptionSpec file = spec.findOption("--file");
-        boolean needsAll = file != null && file.originalStringValues().isEmpty();
+        boolean needsAll = Stream.of("--file", "--prefix")
+                .map(spec::findOption)
+                .anyMatch(flag -> flag != null && flag.originalStringValues().isEmpty());
         return spec.positionalParameters().stream()
                 .anyMatch(each -> each.originalStringValues().isEmpty() && (needsAll || each.required()));
     }

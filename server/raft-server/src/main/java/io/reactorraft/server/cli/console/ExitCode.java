@@ -31,7 +31,10 @@ public final class ExitCode {
     /** A change may have been made. */
     public static final int UNKNOWN = 6;
 
-    /** {@code lock} was refused, and has run nothing. Its command could exit with 1 itself; {@code env} and {@code timeout} do the same. */
+    /**
+     * {@code lock} or {@code register} was refused, and has run nothing. Its command could exit with 1 itself; {@code env} and {@code
+     * timeout} do the same.
+     */
     public static final int LOCK_REFUSED = 125;
 
     private static final Map<Class<?>, String> FILE_TROUBLE = Map.of(

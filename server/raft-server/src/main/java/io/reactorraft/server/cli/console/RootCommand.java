@@ -33,7 +33,8 @@ public final class RootCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "say what to do: serve, demo or wal; certs or check-config; or put, get, delete, range, watch, lock,"
+                "say what to do: serve, demo or wal; certs or check-config; or put, get, delete, range, watch,"
+                        + " transaction, import, compact, register, lock,"
                         + " locks, sessions, status, leadership, settings, members, member, transfer, snapshot, backup, restore");
     }
 }

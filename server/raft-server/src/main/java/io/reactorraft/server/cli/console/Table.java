@@ -34,8 +34,9 @@ public final class Table {
                 .collect(Collectors.joining());
     }
 
+    /** At least 1, since a format has no width of 0. */
     private int width(int column) {
-        return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
+        return rows.stream().mapToInt(row -> row.get(column).length()).reduce(1, Math::max);
     }
 
     private boolean isNumeric(int column) {

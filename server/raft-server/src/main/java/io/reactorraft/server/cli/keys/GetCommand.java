@@ -1,5 +1,6 @@
 package io.reactorraft.server.cli.keys;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.options.FlagValues;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "get",
         sortOptions = false,
-        description = "Shows the value of a key, as it is; -o json adds its revision.")
+        description = "Shows the value of a key, as it is; -o json adds its revision and lifetime.")
 public final class GetCommand extends ClientCommand {
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
@@ -46,10 +47,13 @@ public final class GetCommand extends ClientCommand {
             return ExitCode.DONE;
         }
         String tag = answer.headers().firstValue("ETag").orElse("").replace("\"", "");
-        root.out.println(Json.object()
+        ObjectNode entry = Json.object()
                 .put("key", key)
                 .put("value", Base64.getEncoder().encodeToString(answer.body()))
-                .put("revision", Long.parseLong(tag)));
+                .put("revision", Long.parseLong(tag));
+        answer.headers().firstValue("Key-Expires-At").ifPresent(time -> entry.put("expiresAt", time));
+        answer.headers().firstValueAsLong("Key-Session").ifPresent(session -> entry.put("session", session));
+        root.out.println(entry);
         return ExitCode.DONE;
     }
 }

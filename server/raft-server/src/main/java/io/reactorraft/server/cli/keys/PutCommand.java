@@ -3,10 +3,12 @@ package io.reactorraft.server.cli.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.store.Commands;
+import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.FlagValues;
 import io.reactorraft.server.cli.remote.ClientCommand;
+import io.reactorraft.server.cli.remote.EarlierRelease;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.cli.remote.KeyPath;
 import io.reactorraft.server.cli.remote.UuidV7;
@@ -16,8 +18,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -40,12 +44,27 @@ public final class PutCommand extends ClientCommand {
     @Option(names = "--if-absent", fallbackValue = FlagValues.YES, description = "Only if the key has no value.")
     private boolean ifAbsent;
 
+    @Mixin
+    private final IfHeld ifHeld;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME|keep",
+            converter = FlagValues.TimeToLive.class,
+            description =
+                    "Deletes the key after 1s to 365d; keep leaves its lifetime as it is. Default: the key stays.")
+    private @Nullable String ttl;
+
     @Option(
             names = "--idempotency-key",
             paramLabel = "UUID",
             converter = FlagValues.Word.class,
             description = "Makes running this again the same change. Default: a new one.")
     private @Nullable String idempotencyKey;
+
+    public PutCommand(Map<String, String> environment) {
+        this.ifHeld = new IfHeld(environment);
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -63,7 +82,14 @@ public final class PutCommand extends ClientCommand {
         if (ifAbsent) {
             headers.put("If-None-Match", "*");
         }
-        JsonNode answer = ask(new Endpoints.Request("PUT", KeyPath.of(key), headers, bytes(), true));
+        StringJoiner query = ifHeld.query();
+        if (ttl != null) {
+            query.add("ttl=" + ttl);
+        }
+        Endpoints.Request put = new Endpoints.Request("PUT", KeyPath.of(key) + query, headers, bytes(), true);
+        JsonNode answer = query.length() == 0
+                ? ask(put)
+                : Json.parse(EarlierRelease.send(new Endpoints(client), put, ttl == null ? "--if-held" : "--ttl"));
         return show(answer, "revision " + answer.path("revision").asLong());
     }
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "range", sortOptions = false, description = "Shows the keys under a prefix, in their order.")
 public final class RangeCommand extends ClientCommand {
 
-    private static final int PAGE = 500;
+    static final int PAGE = 500;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "What they begin with.")
     private String prefix = "";
@@ -59,15 +59,27 @@ public final class RangeCommand extends ClientCommand {
             entries.forEach(root.out::println);
             return;
         }
-        Table table = new Table("KEY", "REVISION", "VALUE");
+        boolean hasLifetimes = entries.findValue("expiresAt") != null || entries.findValue("session") != null;
+        Table table = new Table("KEY", "REVISION", "VALUE", hasLifetimes ? "LIFETIME" : "");
         for (JsonNode entry : entries) {
             byte[] value = Base64.getDecoder().decode(entry.path("value").asText());
             table.row(
                     SettingText.shown(entry.path("key").asText()),
                     entry.path("revision").asText(),
-                    Table.cell(value));
+                    Table.cell(value),
+                    lifetime(entry));
         }
         String text = table.text();
         root.out.print(withHeadings ? text : text.substring(text.indexOf('\n') + 1));
+    }
+
+    /** Needs no heading, since the first key with a lifetime may be on a later page. */
+    private static String lifetime(JsonNode entry) {
+        if (entry.has("expiresAt")) {
+            return "expires " + entry.path("expiresAt").asText();
+        }
+        return entry.has("session")
+                ? "ends with session " + entry.path("session").asText()
+                : "";
     }
 }

@@ -82,7 +82,7 @@ public final class WatchCommand extends ClientCommand {
         long now = System.nanoTime();
         if (warnedNanos == null || now - warnedNanos >= BETWEEN_WARNINGS.toNanos()) {
             warnedNanos = now;
-            root.err.println(spec.qualifiedName() + ": " + why + "; trying the next endpoint");
+            tell(why + "; trying the next endpoint");
         }
     }
 
@@ -95,8 +95,10 @@ public final class WatchCommand extends ClientCommand {
                     .toString());
             return;
         }
+        String cause =
+                entry.has("cause") ? "(" + SettingText.shown(entry.path("cause").asText()) + ")" : "";
         String value = entry.path("value").isNull()
-                ? ""
+                ? cause
                 : Table.cell(Base64.getDecoder().decode(entry.path("value").asText()));
         root.out.println(String.format(
                         "%8d  %-6s  %s  %s",

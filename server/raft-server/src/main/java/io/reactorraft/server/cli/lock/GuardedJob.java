@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job under a lock. The lock lasts until the job's last process has ended, and the job ends when trust ends. For the main thread, which
- * waits for no member and no stream while the job runs.
+ * A job under a lock or a registered key. Either lasts until the job's last process has ended, and the job ends when trust ends. For the
+ * main thread, which waits for no member and no stream while the job runs.
  */
 final class GuardedJob {
 
@@ -34,18 +34,43 @@ final class GuardedJob {
     private static final Set<String> STOPS = Set.of("TERM", "INT", "HUP");
 
     private final Job job;
-    private final LockSession session;
-    private final String lock;
+    private final Trust trust;
+    private final String held;
     private final SignalInbox signals;
     private final Consumer<String> notices;
     private final long begun = System.nanoTime();
     private boolean askedToStop;
 
-    /** {@code lock} is the name as messages show it. */
-    GuardedJob(Job job, LockSession session, String lock, SignalInbox signals, Consumer<String> notices) {
+    /** Tells whether the job may run. */
+    interface Trust {
+
+        /** For a job that excludes nobody. */
+        Trust ENDLESS = new Trust() {
+            @Override
+            public @Nullable String distrust() {
+                return null;
+            }
+
+            @Override
+            public @Nullable String endedByOthers() {
+                return null;
+            }
+        };
+
+        /** Why the job must end; null as long as it may run. Never waits. */
+        @Nullable
+        String distrust();
+
+        /** Asks the cluster, after the job, for a loss that was not noticed yet; null if there was none. */
+        @Nullable
+        String endedByOthers();
+    }
+
+    /** {@code held} is the lock or the key, as messages name it. */
+    GuardedJob(Job job, Trust trust, String held, SignalInbox signals, Consumer<String> notices) {
         this.job = job;
-        this.session = session;
-        this.lock = lock;
+        this.trust = trust;
+        this.held = held;
         this.signals = signals;
         this.notices = notices;
     }
@@ -62,8 +87,8 @@ final class GuardedJob {
         if (lost != null) {
             throw lost(job.end(GRACE) ? "and the command was ended" : "and " + running() + " could not be ended", lost);
         }
-        String distrust = session.distrust(); // this process may have stood still
-        lost = distrust == null ? session.endedByOthers() : distrust;
+        String distrust = trust.distrust(); // this process may have stood still
+        lost = distrust == null ? trust.endedByOthers() : distrust;
         if (lost != null) {
             throw lost("and the command may have run without it before it exited with " + job.exitCode(), lost);
         }
@@ -76,7 +101,7 @@ final class GuardedJob {
         long ticks = 0;
         long ticksAfterExit = 0;
         while (true) {
-            String distrust = session.distrust();
+            String distrust = trust.distrust();
             boolean exited = job.hasCommandExited();
             boolean due = exited ? ticksAfterExit++ % TICKS_AFTER_COMMAND == 0 : ++ticks % TICKS_BESIDE_COMMAND == 0;
             if ((due || distrust != null) && job.hasEnded()) {
@@ -86,7 +111,7 @@ final class GuardedJob {
                 return distrust;
             }
             if (ticksAfterExit == TICKS_UNTIL_NOTICE) {
-                tellWithoutWaiting("the command has exited, and the lock '" + lock + "' is kept for " + running());
+                tellWithoutWaiting("the command has exited, and " + held + " is kept for " + running());
             }
             Signal signal = signals.next(TICK);
             if (signal != null) {
@@ -99,9 +124,9 @@ final class GuardedJob {
     /** The job is done, so a loss changes no exit code. */
     private void hold(Duration least) throws InterruptedException {
         while (!askedToStop && System.nanoTime() - begun < least.toNanos()) {
-            String distrust = session.distrust();
+            String distrust = trust.distrust();
             if (distrust != null) {
-                notices.accept("the lock '" + lock + "' was lost after the command had ended: " + distrust);
+                notices.accept(held + " was lost after the command had ended: " + distrust);
                 return;
             }
             Signal signal = signals.next(TICK);
@@ -124,7 +149,6 @@ final class GuardedJob {
     }
 
     private RequestFailedException lost(String consequence, String why) {
-        return new RequestFailedException(
-                ExitCode.UNKNOWN, "the lock '" + lock + "' was lost, " + consequence + ": " + why);
+        return new RequestFailedException(ExitCode.UNKNOWN, held + " was lost, " + consequence + ": " + why);
     }
 }

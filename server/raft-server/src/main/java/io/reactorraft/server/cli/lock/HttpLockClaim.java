@@ -5,8 +5,6 @@ import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.options.ClientOptions;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.text.SettingText;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.function.Consumer;
@@ -27,7 +25,7 @@ final class HttpLockClaim implements AutoCloseable {
     private static final Duration REST = Duration.ofMillis(200);
 
     /** For the end of a session that has no lock to give back, or no trust. */
-    private static final Duration LAST_WORD = Duration.ofSeconds(2);
+    static final Duration LAST_WORD = Duration.ofSeconds(2);
 
     private final Endpoints endpoints;
     private final Duration timeout;
@@ -82,8 +80,7 @@ final class HttpLockClaim implements AutoCloseable {
     private Grant ask(Duration left) {
         long begun = System.nanoTime();
         if (session == null) {
-            session = LockSession.open(
-                    endpoints, host() + " " + ProcessHandle.current().pid());
+            session = LockSession.open(endpoints);
             request = 1;
         }
         Duration rest = left.minusNanos(System.nanoTime() - begun);
@@ -119,17 +116,9 @@ final class HttpLockClaim implements AutoCloseable {
         return failed.problem().isEmpty();
     }
 
-    private static RequestFailedException notRun(int code, @Nullable String why) {
+    static RequestFailedException notRun(int code, @Nullable String why) {
         return new RequestFailedException(
                 code, String.valueOf(why).replace(Endpoints.MAY_HAVE_BEEN_MADE, "") + "; the command was not run");
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException nameless) {
-            return "unnamed";
-        }
     }
 
     /** Gives the lock back, or the place in the queue. Says so if the lock stays. */

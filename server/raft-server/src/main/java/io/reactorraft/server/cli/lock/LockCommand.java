@@ -1,22 +1,13 @@
 package io.reactorraft.server.cli.lock;
 
 import io.reactorraft.server.api.LockNames;
-import io.reactorraft.server.cli.console.RequestFailedException;
-import io.reactorraft.server.cli.console.Signals;
 import io.reactorraft.server.cli.options.FlagValues;
-import io.reactorraft.server.cli.remote.ClientCommand;
-import io.reactorraft.server.process.CannotRunException;
-import io.reactorraft.server.process.Job;
-import io.reactorraft.server.process.Signal;
 import io.reactorraft.server.text.SettingText;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,7 +24,7 @@ import picocli.CommandLine.Parameters;
                     + " run.",
             "Example: raft-server lock nightly-backup --hold-at-least=5m -- ./backup.sh"
         })
-public final class LockCommand extends ClientCommand {
+public final class LockCommand extends JobCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The lock.")
     private String name = "";
@@ -62,62 +53,19 @@ public final class LockCommand extends ClientCommand {
                             + " hosts runs once.")
     private @Nullable Duration least;
 
-    /** Puts {@code --} before the command of a {@code lock}, so that no flag of the command is taken for ours. */
-    public static String[] withEndOfFlags(String[] arguments) {
-        if (arguments.length == 0 || !arguments[0].equals("lock")) {
-            return arguments;
-        }
-        Map<String, OptionSpec> flags =
-                CommandSpec.forAnnotatedObject(new LockCommand()).optionsMap();
-        boolean named = false;
-        int at = 1;
-        while (at < arguments.length && !arguments[at].equals("--")) {
-            if (arguments[at].matches("(?s)-[^0-9].*")) {
-                at += flags.containsKey(arguments[at]) ? 2 : 1; // each of them has a value
-            } else if (named) {
-                List<String> all = new ArrayList<>(List.of(arguments));
-                all.add(at, "--");
-                return all.toArray(String[]::new);
-            } else {
-                named = true;
-                at++;
-            }
-        }
-        return arguments;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         accepted(() -> LockNames.check(name)); // members of earlier versions accept any name
         try (HttpLockClaim claim = new HttpLockClaim(client, name, this::tell)) {
-            Job.Starter starter = Job.prepare();
-            SignalInbox signals = new SignalInbox();
-            Signals.pass(signals::post);
-            HttpLockClaim.Grant grant;
-            try {
-                grant = claim.await(wait == null && least != null ? Duration.ZERO : wait);
-            } catch (RequestFailedException failed) {
-                Signal signal = signals.stopInterrupting();
-                if (signal == null) {
-                    throw failed;
-                }
-                return signal.exitCode();
-            }
-            Signal signal = signals.stopInterrupting();
-            return signal == null ? run(starter, grant, signals) : signal.exitCode();
+            return run(() -> acquire(claim), command, least == null ? Duration.ZERO : least);
         }
     }
 
-    private int run(Job.Starter starter, HttpLockClaim.Grant grant, SignalInbox signals) throws InterruptedException {
-        try (Job job = starter.start(command, Map.of("RAFT_FENCING_TOKEN", Long.toString(grant.fence())))) {
-            return new GuardedJob(job, grant.session(), SettingText.shown(name), signals, this::tell)
-                    .await(least == null ? Duration.ZERO : least);
-        } catch (CannotRunException failed) {
-            throw new RequestFailedException(failed.exitCode(), String.valueOf(failed.getMessage()));
-        }
-    }
-
-    private void tell(String notice) {
-        root.err.println(spec.qualifiedName() + ": " + notice);
+    private Acquired acquire(HttpLockClaim claim) {
+        HttpLockClaim.Grant grant = claim.await(wait == null && least != null ? Duration.ZERO : wait);
+        return new Acquired(
+                "the lock '" + SettingText.shown(name) + "'",
+                grant.session(),
+                Map.of("RAFT_FENCING_TOKEN", Long.toString(grant.fence())));
     }
 }

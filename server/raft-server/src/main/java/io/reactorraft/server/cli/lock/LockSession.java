@@ -6,6 +6,8 @@ import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.remote.Endpoints;
 import io.reactorraft.server.cli.remote.KeyPath;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * that was confirmed was sent. Until then members may fail and others lead. The clock alone ends that trust, so nothing depends on the
  * heartbeat's thread. Blocks: for the main thread.
  */
-final class LockSession {
+final class LockSession implements GuardedJob.Trust {
 
     static final Duration TIME = Duration.ofSeconds(15);
 
@@ -41,8 +43,9 @@ final class LockSession {
         this.confirmedNanos = new AtomicLong(sent);
     }
 
-    /** Opens one. {@code client} is how others see it. */
-    static LockSession open(Endpoints endpoints, String client) {
+    /** Opens one. Others see it under the name of this host and the id of this process. */
+    static LockSession open(Endpoints endpoints) {
+        String client = host() + " " + ProcessHandle.current().pid();
         long sent = System.nanoTime();
         String path = "/v1/sessions?time=" + TIME.toSeconds() + "s&client=" + KeyPath.encoded(client);
         Endpoints.Request open = new Endpoints.Request("POST", path, true); // one too many ends by itself
@@ -50,6 +53,28 @@ final class LockSession {
         session.heart.setDaemon(true);
         session.heart.start();
         return session;
+    }
+
+    private static String host() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException nameless) {
+            return "unnamed";
+        }
+    }
+
+    long id() {
+        return id;
+    }
+
+    /** Whether a heartbeat was told that the session has ended. */
+    boolean hasEnded() {
+        return ended != null;
+    }
+
+    /** Waits until the session has ended, or is abandoned. On any thread. */
+    void awaitEnd() throws InterruptedException {
+        heart.join();
     }
 
     /**
@@ -87,8 +112,8 @@ final class LockSession {
     }
 
     /** Why others may have what the session had; null as long as they cannot. Never waits. */
-    @Nullable
-    String distrust() {
+    @Override
+    public @Nullable String distrust() {
         if (ended != null || sinceConfirmed().compareTo(TRUST) < 0) {
             return ended;
         }
@@ -100,8 +125,8 @@ final class LockSession {
      * Asks whether somebody has ended the session since the last heartbeat; null if not, or if no member tells in time. An end that is
      * told after the trust has run out may have come after this call, and does not count.
      */
-    @Nullable
-    String endedByOthers() {
+    @Override
+    public @Nullable String endedByOthers() {
         try {
             confirm(endpoints.copy());
             return null;

@@ -1,6 +1,6 @@
 /**
  * The commands that take and list locks. {@code HttpLockClaim} waits and releases, {@code LockSession} sends heartbeats, and
- * {@code GuardedJob} ends the job when trust ends.
+ * {@code GuardedJob} ends the job when trust ends. {@code register} uses the same sessions and jobs for a key.
  */
 @NullMarked
 package io.reactorraft.server.cli.lock;

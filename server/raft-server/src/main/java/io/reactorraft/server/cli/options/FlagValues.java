@@ -164,6 +164,16 @@ public final class FlagValues {
         }
     }
 
+    /** A time to live or {@code keep}, as a request has it. */
+    public static final class TimeToLive implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            return SettingText.word(text).equals("keep")
+                    ? "keep"
+                    : read(text, Durations::parseTimeToLive).toString();
+        }
+    }
+
     /** A number of bytes with or without a unit. */
     public static final class Size implements ITypeConverter<Long> {
         @Override

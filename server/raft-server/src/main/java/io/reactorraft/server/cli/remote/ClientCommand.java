@@ -25,6 +25,11 @@ public abstract class ClientCommand extends Subcommand implements Callable<Integ
         return ExitCode.DONE;
     }
 
+    /** Prints a line that is no result to standard error. */
+    public final void tell(String notice) {
+        root.err.println(spec.qualifiedName() + ": " + notice);
+    }
+
     /** Prints who leads. */
     public final int showLeadership(JsonNode leadership) {
         String leader = leadership.path("leader").asText(null);

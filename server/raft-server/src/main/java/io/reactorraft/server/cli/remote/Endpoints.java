@@ -106,6 +106,11 @@ public final class Endpoints {
         return new Endpoints(this);
     }
 
+    /** The member that has answered or refused the last request. */
+    URI current() {
+        return members.get(next);
+    }
+
     /** Has the next request begin with another member. */
     public void passOver() {
         next = (next + 1) % members.size();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.server.cli.Ran;
 import io.reactorraft.server.cli.console.ExitCode;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,16 +22,25 @@ class LockArgumentsTest {
         "lock -1 ./dump --version, lock -1 -- ./dump --version",
         "lock job -- ./dump -- -h, lock job -- ./dump -- -h",
         "lock job -h, lock job -h",
+        "register key --timeout 1m -5 ./serve -h, register key --timeout 1m -5 -- ./serve -h",
         "put lock value -o json, put lock value -o json",
     })
     void ourFlagsEndAtTheFirstWordOfTheCommand(String typed, String read) {
-        assertThat(LockCommand.withEndOfFlags(typed.split(" "))).containsExactly(read.split(" "));
+        assertThat(JobCommand.withEndOfFlags(typed.split(" "))).containsExactly(read.split(" "));
+    }
+
+    @Test
+    void theCommandIsNotTakenForAValueThatIsMissing() {
+        Ran ran = Ran.run(Map.of(), "register", "key", "--endpoints", ",", "--", "nice", "true");
+        assertThat(ran.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(ran.err()).contains("give a KEY and a VALUE before --");
     }
 
     /** The search for the command's first word counts on that. */
     @Test
     void everyFlagHasOneValue() {
-        assertThat(CommandSpec.forAnnotatedObject(new LockCommand()).options())
+        assertThat(Stream.of(new LockCommand(), new RegisterCommand())
+                        .flatMap(each -> CommandSpec.forAnnotatedObject(each).options().stream()))
                 .isNotEmpty()
                 .allMatch(flag -> flag.arity().min() == 1 && flag.arity().max() == 1);
     }

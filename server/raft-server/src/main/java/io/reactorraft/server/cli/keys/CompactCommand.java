@@ -1,0 +1,35 @@
+package io.reactorraft.server.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.cli.remote.ClientCommand;
+import io.reactorraft.server.cli.remote.EarlierRelease;
+import io.reactorraft.server.cli.remote.Endpoints;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code compact}: drops the history, and with it the values that were deleted or overwritten. */
+@Command(
+        name = "compact",
+        sortOptions = false,
+        description = "Drops the history, so that old values are in no answer and in no new backup.")
+public final class CompactCommand extends ClientCommand {
+
+    @Option(
+            names = "--revision",
+            paramLabel = "REVISION",
+            description = "The oldest that can still be read. Default: the latest.")
+    private @Nullable Long revision;
+
+    @Override
+    public Integer call() throws IOException {
+        Endpoints.Request request =
+                new Endpoints.Request("POST", "/v1/compact" + (revision == null ? "" : "?revision=" + revision), true);
+        JsonNode answer = Json.parse(EarlierRelease.send(new Endpoints(client), request, "compact"));
+        return show(
+                answer,
+                "compacted up to revision " + answer.path("compactedRevision").asLong());
+    }
+}

@@ -1,0 +1,112 @@
+package io.reactorraft.server.cli.keys;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.cli.console.ExitCode;
+import io.reactorraft.server.cli.console.RequestFailedException;
+import io.reactorraft.server.cli.options.FlagValues;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JSON from a file or from standard input, one value after the other. The parser recognizes UTF-8, UTF-16 and UTF-32, with or without a
+ * byte-order mark. A refusal names the file and the line. For one thread.
+ */
+final class JsonInput implements AutoCloseable {
+
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    /** The ends of the parser's messages, which speak of its grammar and its options. */
+    private static final String FOR_PROGRAMMERS =
+            "(: was expecting \\(JSON|: expected a valid|: enable | \\(for \\w+ starting at| \\(not recognized as).*";
+
+    private final String name;
+    private final String expected;
+    private final JsonParser parser;
+    private int line = 1;
+
+    private JsonInput(String name, String expected, InputStream content) throws IOException {
+        this.name = name;
+        this.expected = expected;
+        this.parser = MAPPER.createParser(content);
+    }
+
+    /**
+     * Opens a file, or standard input for {@code -}.
+     *
+     * @param expected describes the right content to somebody who gave another kind of file
+     */
+    static JsonInput open(String file, String expected) throws IOException {
+        if (file.equals("-")) {
+            return new JsonInput("standard input", expected, System.in);
+        }
+        Path path = FlagValues.path(file);
+        if (Files.isDirectory(path)) {
+            throw new RequestFailedException(ExitCode.REFUSED, path + " is a folder");
+        }
+        return new JsonInput(path.toString(), expected, Files.newInputStream(path));
+    }
+
+    /** The next object, or null at the end. The objects may stand in an array, where {@code jq} and PowerShell put them. */
+    @Nullable
+    ObjectNode next() throws IOException {
+        try {
+            JsonToken token = parser.nextToken();
+            while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
+                token = parser.nextToken();
+            }
+            if (token == null) {
+                return null;
+            }
+            line = parser.currentTokenLocation().getLineNr();
+            if (token != JsonToken.START_OBJECT) {
+                throw unexpected("is not a JSON object");
+            }
+            return MAPPER.readTree(parser);
+        } catch (JsonProcessingException | CharConversionException garbled) {
+            line = parser.currentLocation().getLineNr();
+            throw notJson(Json.reason(garbled));
+        }
+    }
+
+    private RequestFailedException notJson(String reason) {
+        if (reason.startsWith("Unexpected end-of-input")) {
+            return refused("ends in the middle of its JSON: it is cut off, or a bracket or a quote is missing");
+        }
+        if (reason.startsWith("Invalid UTF-")) {
+            return refused(
+                    "has a character in another encoding, or a typographic quote or blank: save the file as UTF-8, with plain quotes");
+        }
+        return unexpected("is not JSON: " + reason.replaceFirst(FOR_PROGRAMMERS, ""));
+    }
+
+    /** The line in which the last object begins. */
+    int line() {
+        return line;
+    }
+
+    RequestFailedException refused(String why) {
+        return new RequestFailedException(ExitCode.REFUSED, name + ":" + line + ": " + why + "; nothing was changed");
+    }
+
+    /** As {@link #refused}, and says what the input should be. */
+    RequestFailedException unexpected(String why) {
+        return refused(why + "; expected " + expected);
+    }
+
+    @Override
+    public void close() throws IOException {
+        parser.close();
+    }
+}

@@ -1,0 +1,45 @@
+package io.reactorraft.server.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.cli.console.ExitCode;
+import io.reactorraft.server.cli.console.RequestFailedException;
+import io.reactorraft.server.cli.remote.EarlierRelease;
+import io.reactorraft.server.cli.remote.Endpoints;
+import io.reactorraft.server.cli.remote.UuidV7;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Sends a transaction, which is made once however often it has to be tried. */
+final class TransactionRequest {
+
+    /** A member refuses a larger body. */
+    static final int MAX_BODY_BYTES = 2 << 20;
+
+    private TransactionRequest() {}
+
+    static ObjectNode body(List<ObjectNode> conditions, List<ObjectNode> changes) {
+        ObjectNode body = Json.object();
+        body.putArray("if").addAll(conditions);
+        body.putArray("then").addAll(changes);
+        return body;
+    }
+
+    /** Returns the member's answer. Without an idempotency key, it takes a new one. */
+    static JsonNode send(Endpoints endpoints, ObjectNode body, @Nullable String idempotencyKey) throws IOException {
+        ByteString bytes = ByteString.copyFrom(Json.bytes(body));
+        if (bytes.size() > MAX_BODY_BYTES) {
+            throw new RequestFailedException(
+                    ExitCode.REFUSED,
+                    "a transaction has at most " + MAX_BODY_BYTES + " bytes of JSON, this one " + bytes.size());
+        }
+        Map<String, String> headers =
+                Map.of("Content-Type", "application/json", "Idempotency-Key", UuidV7.orNext(idempotencyKey));
+        Endpoints.Request request = new Endpoints.Request("POST", "/v1/transactions", headers, bytes, true);
+        return Json.parse(EarlierRelease.send(endpoints, request, "transactions"));
+    }
+}

@@ -1,0 +1,84 @@
+package io.reactorraft.server.cli.keys;
+
+import static io.reactorraft.server.cli.keys.ManyKeysTest.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.reactorraft.server.api.Json;
+import io.reactorraft.server.cli.Ran;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the commands make of refusals, with a member whose answers the test writes. */
+class RefusedChangesTest {
+
+    private static final Reply DONE = new Reply(200, "{\"revision\":1000}");
+
+    private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
+    private final List<String> idempotencyKeys = new CopyOnWriteArrayList<>();
+    private final HttpServer member = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final String url = "http://127.0.0.1:" + member.getAddress().getPort();
+
+    private record Reply(int status, String body) {}
+
+    RefusedChangesTest() throws IOException {
+        member.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getRequestBody().readAllBytes();
+                idempotencyKeys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
+                Reply reply = replies.remove();
+                exchange.sendResponseHeaders(reply.status(), 0);
+                exchange.getResponseBody().write(reply.body().getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        member.start();
+    }
+
+    @AfterEach
+    void stop() {
+        member.stop(0);
+    }
+
+    private static Reply problem(int status, String type, String field, String detail) {
+        return new Reply(
+                status,
+                Json.object()
+                        .put("type", "urn:reactor-raft:problem:" + type)
+                        .put("field", field)
+                        .put("detail", detail)
+                        .put("applied", status == 504 ? "unknown" : "no")
+                        .toString());
+    }
+
+    @Test
+    void anEarlierReleaseIsNamedAsTheCause() {
+        replies.add(problem(404, "not-found", "", "there is no resource /v1/compact"));
+        assertFails(Ran.at(url, "compact"), 1, url + ": this member runs an earlier release");
+        replies.add(problem(400, "invalid", "ttl", "the parameter 'ttl' is not known here"));
+        assertFails(Ran.at(url, "put", "a", "1", "--ttl=1m"), 1, "does not know --ttl");
+        replies.add(problem(400, "invalid", "key", "a key must not be empty"));
+        assertFails(Ran.at(url, "put", "", "1", "--ttl=1m"), 1, "a key must not be empty");
+    }
+
+    @Test
+    void aStepIsRepeatedUnderItsOwnKeyAndAFailureSaysWhatWasDone(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("keys"), ManyKeysTest.lines("a", 1001, 1));
+        Reply full = problem(507, "quota", "", "the store is full");
+        replies.addAll(List.of(problem(504, "outcome-unknown", "", "late"), DONE, full, full));
+
+        assertFails(Ran.at(url, "import", file.toString()), 6, "(quota); earlier steps have imported 1000 keys");
+        assertThat(idempotencyKeys.get(1)).isEqualTo(idempotencyKeys.get(0)).isNotEqualTo(idempotencyKeys.get(2));
+        assertFails(Ran.at(url, "import", file.toString()), 1, "(quota)\n");
+    }
+}
