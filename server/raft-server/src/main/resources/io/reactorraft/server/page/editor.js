@@ -1,11 +1,11 @@
 // Shows one key and changes it. A change holds only if nobody else changed the key meanwhile.
 
 import { ask } from './server.js';
-import { byId, say, size, visible, whole } from './text.js';
+import { byId, lifetime, say, size, visible, whole } from './text.js';
 import { editable, encoded, hex } from './values.js';
 
 // revision: of the value that is shown, 0 for a key that is to be made. lineEnd: what its lines end with. Each key that is opened has an
-// object of its own, so that a late answer is not taken for one about the next key.
+// object of its own, so that a late answer is not taken for one about the next key. hasLifetime: whether the key ends by itself.
 let shown = { key: null, revision: 0, lineEnd: '\n' };
 
 // What the fields had before anybody typed.
@@ -82,7 +82,8 @@ async function open(key) {
     const bytes = new Uint8Array(await response.arrayBuffer());
     if (shown === mine) {
       appear('close');
-      showValue(key, Number(response.headers.get('ETag').replaceAll('"', '')), bytes);
+      const ends = lifetime({ expiresAt: response.headers.get('Key-Expires-At'), session: response.headers.get('Key-Session') });
+      showValue(key, Number(response.headers.get('ETag').replaceAll('"', '')), bytes, ends);
     }
   } catch (failure) {
     if (shown === mine) {
@@ -106,11 +107,12 @@ function requireAddress(key) {
   }
 }
 
-function showValue(key, revision, bytes) {
+function showValue(key, revision, bytes, ends) {
   const text = editable(bytes);
-  shown = { key, revision, lineEnd: text?.lineEnd ?? '\n' };
+  shown = { key, revision, lineEnd: text?.lineEnd ?? '\n', hasLifetime: ends !== null };
+  const life = ends === null ? '' : ` ${ends}${text === null ? '' : ', also if you change it'}.`;
   const why = text === null ? ' It is no text, or too long to be edited here.' : '';
-  fill(key, `${size(bytes.length)}, revision ${whole(revision)}.${why}`, text === null ? null : text.text);
+  fill(key, `${size(bytes.length)}, revision ${whole(revision)}.${life}${why}`, text === null ? null : text.text);
   byId('delete').hidden = false;
   if (text === null) {
     byId('bytes').textContent = hex(bytes);
@@ -123,6 +125,9 @@ function showValue(key, revision, bytes) {
 function reason(failure) {
   if (failure.type === 'precondition' && shown.revision === 0) {
     return 'There is such a key already. Close this, and open it in the list.';
+  }
+  if (failure.type === 'precondition' && shown.hasLifetime) {
+    return 'This key has ended, or somebody else changed it meanwhile. Close it and look in the list.';
   }
   if (failure.type === 'precondition') {
     return 'Somebody else changed this key meanwhile. Close it and open it again to see its value.';
@@ -138,10 +143,12 @@ function reason(failure) {
 async function change(method, key, body) {
   const condition = shown.revision === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${shown.revision}"` };
   const headers = { ...condition, 'Idempotency-Key': idempotencyKey() };
+  // Only where it is needed: ttl=keep needs this release on all members, and its first use rules out a downgrade.
+  const query = method === 'PUT' && shown.hasLifetime ? '?ttl=keep' : '';
   const mine = shown;
   say(byId('editor-note'), '');
   try {
-    await ask(path(key), { method, body, headers, timeout: 30000 });
+    await ask(path(key) + query, { method, body, headers, timeout: 30000 });
     if (shown === mine) {
       byId('editor').close();
     }

@@ -4,7 +4,7 @@
 import { addressOf, folderOf, place, showAddress } from './address.js';
 import * as editor from './editor.js';
 import { ask, events, pause } from './server.js';
-import { byId, element, say, size, visible, whole } from './text.js';
+import { byId, element, lifetime, say, size, visible, whole } from './text.js';
 
 const PAGE = 50;
 const BETWEEN_LISTS = 1000;
@@ -38,11 +38,13 @@ function item(entry) {
   const name = nameOf(entry);
   const isFolder = 'folder' in entry;
   const href = addressOf(isFolder ? { prefix: name } : { key: name });
+  const ends = lifetime(entry);
   return element(
     'li',
     {},
     element('a', { href, class: isFolder ? 'folder' : 'key', 'data-name': name }, visible(name.slice(folderOf(prefix()).length))),
     element('span', { class: 'about' }, isFolder ? 'folder' : `${size(entry.bytes)}, revision ${whole(entry.revision)}`),
+    ...(ends === null ? [] : [element('span', { class: 'about lifetime' }, ends)]),
   );
 }
 

@@ -2,8 +2,10 @@ package io.reactorraft.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.api.Problem;
+import io.reactorraft.server.cli.SingleServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,6 +203,40 @@ class KeysInBrowserTest extends InBrowser {
         browser.press("Enter");
         browser.await("#editor-note", "Somebody else changed this key meanwhile");
         assertThat(http.get("/v1/kv/a").body()).isEqualTo("theirs");
+    }
+
+    @Test
+    void aLifetimeIsShownAndOutlastsAnEdit(@TempDir Path data) throws IOException {
+        try (SingleServer server = new SingleServer(data)) {
+            long session = server.openSession();
+            server.ask("PUT", "/v1/kv/access-token?ttl=1h");
+            server.ask("PUT", "/v1/kv/greeting");
+            server.ask("PUT", "/v1/kv/orders-1?session=" + session);
+            JsonNode before = server.ask("GET", "/v1/kv");
+            browser.open(server.options.endpoints + "/");
+            browser.await("#verdict", "n1 leads");
+            browser.await("#key-list .lifetime", "Ends with session " + session);
+            assertThat(browser.text("#key-list .lifetime"))
+                    .startsWith("Expires on ")
+                    .hasLineCount(2);
+            keepPicture("lifetimes", 1280);
+
+            browser.resize(375, 800);
+            int revision = 3;
+            for (String key : List.of("access-token", "orders-1")) {
+                click("[data-name=" + key + "]");
+                browser.await("#editor[open] #about-value", "also if you change it");
+                keepPicture(key, 375);
+                click("#save");
+                browser.await("#editor:not([open]) #editor-title", key);
+                browser.await("#key-list .about", "revision " + ++revision);
+            }
+
+            JsonNode after = server.ask("GET", "/v1/kv");
+            assertThat(after.findValues("expiresAt")).isEqualTo(before.findValues("expiresAt"));
+            assertThat(after.findValues("session")).isEqualTo(before.findValues("session"));
+            browser.open("about:blank");
+        }
     }
 
     @Test
