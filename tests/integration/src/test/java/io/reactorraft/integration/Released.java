@@ -3,6 +3,7 @@ package io.reactorraft.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Campaigns;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -86,6 +87,11 @@ record Released(String name, String commit) {
     /** The command that runs its server. Needs the {@link #jar}. */
     List<String> server() {
         return QuickStart.of(jar());
+    }
+
+    /** The class path of its Java client, whose libraries are all in the {@link #jar}. */
+    String clientClassPath() {
+        return jar() + File.pathSeparator + jar().resolveSibling("../../client/target/classes");
     }
 
     @Override

@@ -277,7 +277,7 @@ final class ServerCluster implements AutoCloseable {
         return members.http();
     }
 
-    private static Answer answer(HttpResponse<String> response) {
+    static Answer answer(HttpResponse<String> response) {
         return new Answer(
                 response.statusCode(), response.body(), response.headers().map());
     }

@@ -4,7 +4,7 @@
  * <pre>
  *   one process           ServerProcess, QuickStart, NewerJava
  *   a cluster of servers  MemberProcesses starts and asks members of any build; ServerCluster is three of this build
- *   clients               WritesOnce, WatchesOnce, LockClient
+ *   clients               WritesOnce, WatchesOnce, LockClient, KeyClient, Bank, WatchCutter
  *   released versions     Released, ReleasedBuild, RecordedCluster, MemberState, ZippedFolder
  *   nodes in this JVM     Trio, RealNodes, Sum, CutLog, Leftovers
  *   embedding programs    GroupsProcess, GroupsMember, GroupsReport, LeaseMember
