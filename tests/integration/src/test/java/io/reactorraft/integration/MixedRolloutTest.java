@@ -27,11 +27,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A group with discovery is rolled from the build of a release to this build, as a Deployment does it: a new instance becomes ready, and
  * then an old instance stops. All instances write meanwhile. No directory outlasts the rollout, so only the members hand the state on.
+ * The shared map refuses transactions and lifetimes until the last old instance has left.
  */
 @Tag("campaign")
 class MixedRolloutTest {
     private static final int REPLICAS = 3;
     private static final int SOME = 5;
+    private static final int NEW_REQUESTS = 3;
 
     @TempDir
     Path directory;
@@ -73,9 +75,11 @@ class MixedRolloutTest {
             awaitWritesOfAll();
             // Each build leads the other, and each old instance has to hand leadership over.
             order(old, "lead", "leads");
+            assertNewRequests(present, "earlier release");
             awaitWritesOfAll();
             stop(old);
             order(present, "lead", "leads");
+            assertNewRequests(present, started.size() < 2 * REPLICAS ? "earlier release" : "with success");
             awaitWritesOfAll();
         }
         for (Instance present : running()) {
@@ -130,6 +134,13 @@ class MixedRolloutTest {
         await(
                 "'" + answer + "' of " + instance.address(),
                 () -> !instance.said(answer).isEmpty());
+    }
+
+    private void assertNewRequests(Instance instance, String outcome) throws IOException {
+        int before = instance.said("tried").size();
+        publish(instance.folder().resolve("try"), List.of());
+        await("tries of " + instance.address(), () -> instance.said("tried").size() == before + NEW_REQUESTS);
+        assertThat(instance.said("tried").stream().skip(before)).allMatch(said -> said.contains(outcome), outcome);
     }
 
     private void awaitWritesOfAll() {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -25,6 +26,7 @@ import reactor.util.retry.Retry;
  *
  * <pre>
  *   lead   take leadership over, and print "leads"
+ *   try    on this build: try a transaction, a time to live and a registration, and print "tried OUTCOME" for each
  *   quiet  stop writing, and print "quiet"
  *   stop   after "quiet": print "holds KEY" for each key in this file that the map holds, and leave the group in order
  * </pre>
@@ -64,6 +66,9 @@ final class RolloutInstance {
             String key = address + "/" + i;
             map.put(key, key).retryWhen(AGAIN).delaySubscription(PAUSE).block();
             say("wrote " + key);
+            if (Files.deleteIfExists(folder.resolve("try"))) {
+                tryNewRequests(map);
+            }
         }
         say("quiet");
 
@@ -78,6 +83,20 @@ final class RolloutInstance {
                 .forEach(entry -> say("holds " + entry.value()));
         node.prepareToStop().then(node.stop()).block();
         System.exit(0);
+    }
+
+    /** Java links a call when the call first runs, so a release does not miss these methods. */
+    private static void tryNewRequests(SharedMap<String> map) {
+        List<Mono<?>> requests = List.of(
+                map.transaction().put("a", "v").put("b", "v").commit(),
+                map.put("c", "v", Duration.ofHours(1)),
+                map.register("d", "v").next());
+        Flux.fromIterable(requests)
+                .flatMap(request -> request.map(result -> "with success")
+                        .onErrorResume(RaftException.Rejected.class, refusal -> Mono.just(refusal.toString()))
+                        .retryWhen(AGAIN))
+                .toIterable()
+                .forEach(outcome -> say("tried " + outcome));
     }
 
     /** The full stop tells the reader that the line is complete. */
