@@ -18,6 +18,9 @@ import java.util.function.Function;
 
 /** Reads a transaction from its document, which is the same over HTTP and RSocket. What is wrong with it is a {@link Problem}. */
 public final class TransactionDocument {
+    /** Bytes of a document over HTTP: enough for the largest transaction in base64. */
+    public static final int MAX_BYTES = 2 << 20;
+
     private static final Set<String> OF_A_PUT = Set.of("put", "value", "text", "ttl", "session");
 
     private TransactionDocument() {}

@@ -35,9 +35,6 @@ record KeyValueRoutes(Readiness gate, PortAccess door) {
     /** The revision of the whole store that was read. It puts reads of different keys in order. */
     private static final String STORE_REVISION = "Store-Revision";
 
-    /** Enough for the largest transaction in base64. */
-    private static final int MAX_TRANSACTION_BYTES = 2 << 20;
-
     List<Route> routes() {
         return List.of(
                 new Route(PREFIX, Map.of("GET", this::get, "PUT", this::put, "DELETE", this::delete))
@@ -132,7 +129,7 @@ record KeyValueRoutes(Readiness gate, PortAccess door) {
     private Mono<Answer> transact(Exchange exchange) {
         Replica replica = exchange.pass(gate);
         String idempotencyKey = idempotencyKey(exchange);
-        return JsonBody.read(exchange, "the document of a transaction", MAX_TRANSACTION_BYTES)
+        return JsonBody.read(exchange, "the document of a transaction", TransactionDocument.MAX_BYTES)
                 .map(body -> Operations.once(idempotencyKey, transaction(body)))
                 .flatMap(command -> change(replica, command, exchange))
                 .map(result -> Answer.json(Documents.transaction(result)));
@@ -153,7 +150,7 @@ record KeyValueRoutes(Readiness gate, PortAccess door) {
         Long revision = query.number("revision", 0);
         JsonBody.refuseOtherPages(exchange);
         // If a revision in the body were ignored, more would be forgotten than the caller wants.
-        return Body.read(exchange, "the body", MAX_TRANSACTION_BYTES)
+        return Body.read(exchange, "the body", TransactionDocument.MAX_BYTES)
                 .flatMap(body -> List.of("", "{}").contains(body.toStringUtf8().strip())
                         ? Operations.compact(replica, revision, exchange.remaining())
                         : Mono.error(Problem.invalid("body", "must be empty: give the revision in the query")))

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.coordination.store.Transactions;
 import io.reactorraft.server.api.Json;
+import io.reactorraft.server.api.TransactionDocument;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.remote.Endpoints;
@@ -46,7 +47,7 @@ final class Steps {
         int jsonBytes = Json.bytes(change).length + 1; // with its comma
         if (pending.size() == Transactions.MAX_CHANGES
                 || emptyBytes + pendingBytes + bytes > Transactions.MAX_BYTES
-                || emptyBytes + pendingJsonBytes + jsonBytes > TransactionRequest.MAX_BODY_BYTES) {
+                || emptyBytes + pendingJsonBytes + jsonBytes > TransactionDocument.MAX_BYTES) {
             commit();
             if (transactions == 1) {
                 notices.accept(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.reactorraft.server.api.Json;
+import io.reactorraft.server.api.TransactionDocument;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import io.reactorraft.server.cli.remote.EarlierRelease;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Sends a transaction, which is made once however often it has to be tried. */
 final class TransactionRequest {
 
-    /** A member refuses a larger body. */
-    static final int MAX_BODY_BYTES = 2 << 20;
-
     private TransactionRequest() {}
 
     static ObjectNode body(List<ObjectNode> conditions, List<ObjectNode> changes) {
@@ -32,10 +30,11 @@ final class TransactionRequest {
     /** Returns the member's answer. Without an idempotency key, it takes a new one. */
     static JsonNode send(Endpoints endpoints, ObjectNode body, @Nullable String idempotencyKey) throws IOException {
         ByteString bytes = ByteString.copyFrom(Json.bytes(body));
-        if (bytes.size() > MAX_BODY_BYTES) {
+        if (bytes.size() > TransactionDocument.MAX_BYTES) {
             throw new RequestFailedException(
                     ExitCode.REFUSED,
-                    "a transaction has at most " + MAX_BODY_BYTES + " bytes of JSON, this one " + bytes.size());
+                    "a transaction has at most " + TransactionDocument.MAX_BYTES + " bytes of JSON, this one "
+                            + bytes.size());
         }
         Map<String, String> headers =
                 Map.of("Content-Type", "application/json", "Idempotency-Key", UuidV7.orNext(idempotencyKey));
