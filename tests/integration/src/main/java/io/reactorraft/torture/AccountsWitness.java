@@ -30,7 +30,7 @@ final class AccountsWitness implements Testimony {
                 }
             }
             case "rejected" -> rejected.add(words.get(1));
-            case "failed" -> {
+            case "failed:" -> {
                 if (!failuresExpected) {
                     throw new ViolationException("the members " + line);
                 }
