@@ -25,7 +25,7 @@ import reactor.util.retry.Retry;
 final class KeyRules {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Their time is enough to hear of a member that has just started, and less than a request may take by default. */
+    /** The retries last long enough to hear of a member that has just started, and end before the default request timeout. */
     private static final int MAX_RETRIES = 20;
 
     private static final String NEED =

@@ -4,8 +4,8 @@ package io.reactorraft.coordination.internal.rules;
  * The versions of the rules of {@code CoordinationState}. Each entry says which version applies to it, so a replayed log gives the state
  * that it gave before.
  *
- * <p>Snapshots and the hash have no version of their own. Whatever version 2 adds to the state is left out of both while it is empty, and
- * it is empty as long as version 1 is in force.
+ * <p>Whatever a version adds to the state is left out of snapshots and of the hash while it is empty, and it is empty under earlier
+ * versions. Only the lifetimes of version 5 raise the format of a snapshot.
  */
 public enum Rules {
     /** Those of release 0.3. Never change what they do: replicas of that release apply the same entries. */

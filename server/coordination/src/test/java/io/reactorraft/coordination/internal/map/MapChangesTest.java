@@ -201,6 +201,33 @@ class MapChangesTest {
     }
 
     @Test
+    void aPrefixWithTooManyKeysIsRejectedAndDeletesNothing() {
+        Transaction<String> thousand = map.transaction();
+        IntStream.range(0, 1_000).forEach(i -> thousand.put("k" + i, "1"));
+        await(thousand.commit());
+        await(map.put("k", "1"));
+
+        assertThatThrownBy(() -> await(map.transaction().deletePrefix("k").commit()))
+                .cause()
+                .isInstanceOf(RaftException.Rejected.class)
+                .hasMessageContaining("at most 1000 keys");
+        assertThat(group.newest().entries().size()).isEqualTo(1_001);
+    }
+
+    @Test
+    void aFullMapRejectsAWholeTransaction() {
+        String large = "x".repeat(Limits.MAX_VALUE_BYTES);
+        IntStream.range(0, 63).forEach(i -> await(map.put("k" + i, large)));
+
+        assertThatThrownBy(() -> await(
+                        map.transaction().put("small", "1").put("large", large).commit()))
+                .cause()
+                .isInstanceOf(RaftException.Rejected.class)
+                .hasMessageContaining("the shared map is full");
+        assertThat(group.newest().entries().size()).isEqualTo(63);
+    }
+
+    @Test
     void aProcessRegistersAThousandKeysAndNoMore() {
         IntStream.range(0, 1_000).forEach(i -> map.register("k" + i, "1").subscribe());
 
