@@ -53,9 +53,11 @@
     <module>server/examples/webflux-leadership</module>
     <module>tests/harness</module>
     <module>tests/testkit</module>
+    <module>tests/engine</module>
     <module>tests/simulation</module>
     <module>tests/integration</module>
     <module>tests/jobs</module>
+    <module>tests/kubernetes</module>
     <module>tests/benchmarks</module>
     <module>tests/architecture</module>
   </modules>

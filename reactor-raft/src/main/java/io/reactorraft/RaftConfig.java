@@ -275,7 +275,7 @@ public final class RaftConfig {
     /** The values while they are put together; never seen outside, never changed once validated. */
     private static final class Draft implements Cloneable {
         /** Six times as long still fits into nanoseconds: a node waits so many request timeouts to join. */
-        private static final Duration LONGEST = Duration.ofDays(15_000);
+        private static final Duration MAX_DURATION = Duration.ofDays(15_000);
 
         Duration heartbeatInterval = Duration.ofMillis(100);
         Duration electionTimeout = Duration.ofSeconds(1);
@@ -313,7 +313,7 @@ public final class RaftConfig {
 
         /** Some mean "never" by a very long time, which nanoseconds cannot express. */
         private static Duration countable(Duration duration) {
-            return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
+            return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
         }
 
         void validate() {

@@ -10,8 +10,8 @@ import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.context.NodeSettings;
 import io.reactorraft.internal.discovery.InstanceServices;
 import io.reactorraft.internal.discovery.InstanceSettings;
-import io.reactorraft.internal.discovery.RenewingNode;
 import io.reactorraft.internal.discovery.TemporaryDirectories;
+import io.reactorraft.internal.discovery.node.SelfManagedNode;
 import io.reactorraft.internal.node.NodeFactory;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.RaftMetrics;
@@ -417,7 +417,7 @@ public final class RaftNodeBuilder<C, R> {
         requireName("groupId", groupId);
         if (discovery == null) {
             InstanceSettings alone = InstanceSettings.standalone(cluster, groupId, tags, config);
-            return RenewingNode.create(
+            return SelfManagedNode.create(
                     alone,
                     InstanceServices.inMemory(stateMachine, dataDir, metrics, tracing),
                     stateMachine,
@@ -436,7 +436,7 @@ public final class RaftNodeBuilder<C, R> {
                 maxVoters == 0 ? InstanceSettings.DEFAULT_MAX_VOTERS : maxVoters,
                 false,
                 leaderPriority);
-        return RenewingNode.create(settings, servicesOfEachMembership(), stateMachine, parts, signals);
+        return SelfManagedNode.create(settings, servicesOfEachMembership(), stateMachine, parts, signals);
     }
 
     private InstanceServices servicesOfEachMembership() {

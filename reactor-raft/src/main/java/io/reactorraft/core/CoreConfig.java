@@ -6,7 +6,7 @@ import java.util.List;
 /** How a core behaves: times in ticks, sizes in bytes of entry data, made by {@link #builder}. Immutable. */
 public final class CoreConfig implements Cloneable {
 
-    /** {@link Builder#maxMessageBytes} and the like: no limit. */
+    /** {@link Builder#maxAppendBytes} and the like: no limit. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
     /** Twice as many, the longest timeout there is, still fit into an int. */
@@ -20,7 +20,7 @@ public final class CoreConfig implements Cloneable {
     int heartbeatTicks = 1;
     int restTicks = 1;
     long tickNanos = 100_000_000;
-    long maxMessageBytes = 1 << 20;
+    long maxAppendBytes = 1 << 20;
     long maxCommittedBytes = 4 << 20;
     long maxUncommittedBytes = NO_LIMIT;
     int maxInflightMessages = 512;
@@ -60,7 +60,7 @@ public final class CoreConfig implements Cloneable {
         require(maxPendingReads > 0, "maxPendingReads must be positive");
         require(maxInflightMessages > 0, "maxInflightMessages must be positive");
         require(
-                maxMessageBytes >= 0 && maxCommittedBytes >= 0 && maxUncommittedBytes >= 0 && maxInflightBytes >= 0,
+                maxAppendBytes >= 0 && maxCommittedBytes >= 0 && maxUncommittedBytes >= 0 && maxInflightBytes >= 0,
                 "a limit must not be negative");
         require(!leases || checkQuorum, "leases need check-quorum");
     }
@@ -119,12 +119,12 @@ public final class CoreConfig implements Cloneable {
         }
 
         /** Entries in one append message; a single larger entry goes alone. 0: one entry a message. 1 MiB. */
-        public Builder maxMessageBytes(long maxMessageBytes) {
-            draft.maxMessageBytes = maxMessageBytes;
+        public Builder maxAppendBytes(long maxAppendBytes) {
+            draft.maxAppendBytes = maxAppendBytes;
             return this;
         }
 
-        /** Entries handed out for applying and not yet applied. 0: as {@code maxMessageBytes}. 4 MiB. */
+        /** Entries handed out for applying and not yet applied. 0: as {@code maxAppendBytes}. 4 MiB. */
         public Builder maxCommittedBytes(long maxCommittedBytes) {
             draft.maxCommittedBytes = maxCommittedBytes;
             return this;
@@ -221,7 +221,7 @@ public final class CoreConfig implements Cloneable {
         public CoreConfig build() {
             draft.validate();
             CoreConfig config = draft.clone(); // as the builder may go on
-            long maxCommittedBytes = config.maxCommittedBytes == 0 ? config.maxMessageBytes : config.maxCommittedBytes;
+            long maxCommittedBytes = config.maxCommittedBytes == 0 ? config.maxAppendBytes : config.maxCommittedBytes;
             config.maxCommittedBytes = Math.max(maxCommittedBytes, 1);
             config.maxUncommittedBytes = config.maxUncommittedBytes == 0 ? NO_LIMIT : config.maxUncommittedBytes;
             return config;

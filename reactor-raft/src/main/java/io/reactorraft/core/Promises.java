@@ -59,7 +59,7 @@ final class Promises {
         return askedNanos;
     }
 
-    /** Promises what the heartbeat asks for, unless a restart could not make up for it. Answers whether it has. */
+    /** Promises what the heartbeat asks for, unless a restart could not make up for it. Returns whether it has. */
     boolean make(Message heartbeat) {
         long asked = heartbeat.getPromiseNanos() == 0 ? electionTimeoutNanos : heartbeat.getPromiseNanos();
         boolean makes = keepsLeases && heartbeat.getHeartbeatRound() != 0 && asked <= electionTimeoutNanos;

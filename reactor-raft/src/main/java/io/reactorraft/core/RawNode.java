@@ -32,7 +32,7 @@ public final class RawNode {
     private final RaftLog log;
     private final Promises promises;
     private final Admission admission;
-    private final Readiness readiness;
+    private final ReadyBuilder readyBuilder;
     private final TieBreak tieBreak;
 
     /**
@@ -72,7 +72,7 @@ public final class RawNode {
         promises = core.context.promises();
         admission = new Admission(node, log);
         writes = new WriteQueue(node, log, core.context.outbox());
-        readiness = new Readiness(core, writes);
+        readyBuilder = new ReadyBuilder(core, writes);
         tieBreak = new TieBreak(core);
     }
 
@@ -207,12 +207,12 @@ public final class RawNode {
 
     /** Whether {@link #ready} has something to say. */
     public boolean hasReady() {
-        return readiness.isReady();
+        return readyBuilder.isReady();
     }
 
     /** What there is to do; see {@link Ready}. */
     public Ready ready() {
-        return readiness.take();
+        return readyBuilder.take();
     }
 
     /** All writes up to the one with this number are durable. */
@@ -409,7 +409,7 @@ public final class RawNode {
         return new Status(
                 config.id,
                 writes.hardState(),
-                readiness.softState(),
+                readyBuilder.softState(),
                 log.applied(),
                 node.configuration().toConfState(),
                 progress(),

@@ -15,7 +15,7 @@
  * <li>A {@code Leader} owns {@code Proposals}, {@code Replication}, {@code LeaderReads}, {@code LeaderLease} and {@code Handover}. It has a
  *     {@code Progress} for each member, whose {@code Flow} says what may be sent.
  * <li>A {@code Configuration} gives each member a {@code Seat}, and follows a {@code SeatChange}.
- * <li>{@code RaftLog} is the log. {@code WriteQueue} makes a {@code Write} of what has changed, and {@code Readiness} completes the batch.
+ * <li>{@code RaftLog} is the log. {@code WriteQueue} makes a {@code Write} of what has changed, and {@code ReadyBuilder} completes the batch.
  * <li>{@code Promises} is what leases rest on. {@code OtherHistories} and {@code TermStarts} tell two histories apart.
  * </ul>
  */

@@ -27,7 +27,7 @@ public final class RuntimeState {
     public static final int FIRST_RULES = 1;
 
     /** The log's time is set back only if it is further ahead than this. Part of the rules: never change it. */
-    public static final long MOST_AHEAD_MILLIS = 60_000;
+    public static final long MAX_AHEAD_MILLIS = 60_000;
 
     /** The version of a part that has a state, because the group was founded with it, and that the group has not begun with. Part of the format. */
     public static final int FOUNDED_WITH = 0;
@@ -77,7 +77,7 @@ public final class RuntimeState {
     /** Takes in the time and the version of an entry that is about to be applied. */
     public void entered(Payload entry) {
         boolean isSetBack =
-                entry.getKind() == Payload.Kind.TIME && timeMillis - entry.getTimeMillis() > MOST_AHEAD_MILLIS;
+                entry.getKind() == Payload.Kind.TIME && timeMillis - entry.getTimeMillis() > MAX_AHEAD_MILLIS;
         timeMillis = isSetBack ? entry.getTimeMillis() : Math.max(timeMillis, entry.getTimeMillis());
         if (isSetBack) {
             sessions.setBack(timeMillis);

@@ -28,7 +28,7 @@ class CoreConfigTest {
         refused("leases need check-quorum", config -> config.leases(true).checkQuorum(false));
         refused("maxInflightMessages must be positive", config -> config.maxInflightMessages(0));
         refused("maxPendingReads must be positive", config -> config.maxPendingReads(0));
-        refused("a limit must not be negative", config -> config.maxMessageBytes(-1));
+        refused("a limit must not be negative", config -> config.maxAppendBytes(-1));
         refused("a limit must not be negative", config -> config.maxCommittedBytes(-1));
         refused("a limit must not be negative", config -> config.maxUncommittedBytes(-1));
         refused("a limit must not be negative", config -> config.maxInflightBytes(-1));
@@ -44,14 +44,14 @@ class CoreConfigTest {
     @Test
     void zeroStandsForTheNeighbourOrForNoLimit() {
         CoreConfig config = CoreConfig.builder("n1")
-                .maxMessageBytes(77)
+                .maxAppendBytes(77)
                 .maxCommittedBytes(0)
                 .maxUncommittedBytes(0)
                 .build();
         assertThat(config.maxCommittedBytes).isEqualTo(77);
         assertThat(config.maxUncommittedBytes).isEqualTo(CoreConfig.NO_LIMIT);
         CoreConfig tiny =
-                CoreConfig.builder("n1").maxMessageBytes(0).maxCommittedBytes(0).build();
+                CoreConfig.builder("n1").maxAppendBytes(0).maxCommittedBytes(0).build();
         assertThat(tiny.maxCommittedBytes).as("something can always be applied").isEqualTo(1);
     }
 }

@@ -105,7 +105,7 @@ class ReplicationTest {
 
     @Test
     void aMessageIsLimitedInBytesButHoldsOneEntry() {
-        TestNode leader = leader(config -> config.maxMessageBytes(30));
+        TestNode leader = leader(config -> config.maxAppendBytes(30));
         leader.propose("0123456789", "0123456789", "0123456789");
         leader.propose("a long one, of far more than thirty bytes in all");
         List<Message> appends = appendsTo("n2", leader.settle());
@@ -124,7 +124,7 @@ class ReplicationTest {
 
     @Test
     void zeroBytesMeanOneEntryAMessage() {
-        TestNode leader = leader(config -> config.maxMessageBytes(0));
+        TestNode leader = leader(config -> config.maxAppendBytes(0));
         leader.propose("a", "b", "c");
         assertThat(appendsTo("n2", leader.settle()))
                 .extracting(Message::getEntriesCount)

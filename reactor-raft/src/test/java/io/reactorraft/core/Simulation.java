@@ -69,7 +69,7 @@ final class Simulation {
                                     .electionTicks(5)
                                     .preVote(preVote)
                                     .checkQuorum(checkQuorum)
-                                    .maxMessageBytes(messageBytes)
+                                    .maxAppendBytes(messageBytes)
                                     .maxCommittedBytes(committedBytes)
                                     .maxInflightMessages(inflight)));
         }

@@ -197,7 +197,7 @@ class WritesTest {
     @Test
     void committedEntriesThatAreNotInMemoryLeaveAsARange() {
         TestNode node = node(config -> config);
-        int length = Readiness.MAX_RANGE_ENTRIES + 10;
+        int length = ReadyBuilder.MAX_RANGE_ENTRIES + 10;
         node.log()
                 .append(entries(1, new long[length]).stream()
                         .map(entry -> entry.toBuilder().setTerm(1).build())
@@ -205,14 +205,15 @@ class WritesTest {
         node.log().hardState(HardState.newBuilder().setTerm(1).setCommit(length).build());
         node.log().evictUpTo(length);
         node.restart();
-        assertThat(node.raw().ready().committed()).isEqualTo(new ApplyBatch(1, Readiness.MAX_RANGE_ENTRIES, List.of()));
+        assertThat(node.raw().ready().committed())
+                .isEqualTo(new ApplyBatch(1, ReadyBuilder.MAX_RANGE_ENTRIES, List.of()));
         assertThat(node.raw().hasReady()).as("one range at a time").isFalse();
 
-        assertThat(node.raw().applied(Readiness.MAX_RANGE_ENTRIES)).isEqualTo(StepOutcome.TAKEN);
-        assertThat(node.raw().appliedIndex()).isEqualTo(Readiness.MAX_RANGE_ENTRIES);
+        assertThat(node.raw().applied(ReadyBuilder.MAX_RANGE_ENTRIES)).isEqualTo(StepOutcome.TAKEN);
+        assertThat(node.raw().appliedIndex()).isEqualTo(ReadyBuilder.MAX_RANGE_ENTRIES);
         node.log().evictUpTo(length - 3);
         assertThat(node.raw().ready().committed())
-                .isEqualTo(new ApplyBatch(Readiness.MAX_RANGE_ENTRIES + 1, length, List.of()));
+                .isEqualTo(new ApplyBatch(ReadyBuilder.MAX_RANGE_ENTRIES + 1, length, List.of()));
         node.raw().applied(length);
         assertThat(node.raw().appliedIndex()).isEqualTo(length);
     }

@@ -91,7 +91,7 @@ final class GroupAccess {
         return access;
     }
 
-    /** The group has other members now, or has come or gone. Answers whether the caller has yet to hear of its verdict. */
+    /** The group has other members now, or has come or gone. Returns whether the caller has yet to hear of its verdict. */
     synchronized boolean judgeAgain(String groupId) {
         boolean isHere = wiring.groups().find(groupId) != null;
         Refusal refusal = isHere ? wiring.handshake().refusalOf(groupId, caller) : null;

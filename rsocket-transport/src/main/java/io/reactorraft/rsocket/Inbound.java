@@ -85,7 +85,7 @@ final class Inbound implements SocketAcceptor, RSocket {
     }
 
     /**
-     * The group has other members now, or has come or gone. The caller is asked to greet again if it has to know. Answers whether the
+     * The group has other members now, or has come or gone. The caller is asked to greet again if it has to know. Returns whether the
      * connection is to be closed, since no group has a use for it.
      */
     boolean judgeAgain(String groupId) {

@@ -209,7 +209,7 @@ final class PeerLink {
     }
 
     /**
-     * The group has other members now, and may have another verdict on this peer. Answers whether nothing is to pass any more, for any
+     * The group has other members now, and may have another verdict on this peer. Returns whether nothing is to pass any more, for any
      * group.
      */
     boolean judgeAgain(String groupId) {

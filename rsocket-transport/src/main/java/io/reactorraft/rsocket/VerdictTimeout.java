@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 final class VerdictTimeout {
 
     /** After so many of the longest waits between two calls it is said, once: a minute, unless they are set otherwise. */
-    static final int PATIENCE_WAITS = 60;
+    static final int WAITS_BEFORE_REPORT = 60;
 
     private final Duration patience;
     private @Nullable Long sinceNanos;
     private boolean said;
 
     VerdictTimeout(Duration longestWait) {
-        patience = longestWait.multipliedBy(PATIENCE_WAITS);
+        patience = longestWait.multipliedBy(WAITS_BEFORE_REPORT);
     }
 
     Duration patience() {

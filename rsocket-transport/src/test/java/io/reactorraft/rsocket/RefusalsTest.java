@@ -42,7 +42,7 @@ class RefusalsTest {
     private static final Refusal NOT_YET = new Refusal(Verdict.NOT_YET, "it reads its log back");
 
     /** After so long it is told that there is no verdict. */
-    private static final Duration PATIENCE = OFTEN.multipliedBy(VerdictTimeout.PATIENCE_WAITS);
+    private static final Duration PATIENCE = OFTEN.multipliedBy(VerdictTimeout.WAITS_BEFORE_REPORT);
 
     private final LogCapture log = LogCapture.of("io.reactorraft.rsocket");
     private final Cluster cluster = new Cluster(Cluster.PATIENT.withRedialDelay(OFTEN, OFTEN));

@@ -3,8 +3,8 @@ package io.reactorraft;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.internal.discovery.InstanceServices;
 import io.reactorraft.internal.discovery.InstanceSettings;
-import io.reactorraft.internal.discovery.RenewingNode;
 import io.reactorraft.internal.discovery.Workspace;
+import io.reactorraft.internal.discovery.node.SelfManagedNode;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.threads.NodeThreads;
 import io.reactorraft.proto.GroupOrigin;
@@ -52,7 +52,7 @@ public final class VirtualInstance {
             throw new IllegalArgumentException(
                     "a node with a Discovery cannot have a DiskStateMachine: it keeps no data directory");
         }
-        return new RenewingNode<>(
+        return new SelfManagedNode<>(
                 new InstanceSettings(
                         "simulated",
                         GROUP,

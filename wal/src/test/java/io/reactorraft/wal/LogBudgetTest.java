@@ -247,7 +247,7 @@ class LogBudgetTest {
         obey(List.of(Logs.GROUP));
 
         assertThat(holdersAfter(Duration.ofSeconds(1))).isEmpty();
-        assertThat(holdersAfter(HolderWatch.PATIENCE)).containsExactly("halted with a node");
+        assertThat(holdersAfter(HolderWatch.TIMEOUT)).containsExactly("halted with a node");
     }
 
     private void open(WalConfig config) {

@@ -59,7 +59,7 @@ final class Rewind {
         this.kept = state.machines().all().flatMap(PartState::kept).toList();
     }
 
-    /** Saves the state if there is no snapshot, and this entry is the first command. Answers whether it is the first command. */
+    /** Saves the state if there is no snapshot, and this entry is the first command. Returns whether it is the first command. */
     boolean saveBeforeFirstCommand(Entry next) {
         if (first != null || !EntryApplication.isCommand(next)) {
             return false;

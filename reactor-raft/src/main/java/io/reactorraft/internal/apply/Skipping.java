@@ -93,7 +93,7 @@ final class Skipping {
 
     /**
      * A member without a state to go back to must not try an entry that is undone already. So it first searches the committed entries after
-     * {@code next}, and then goes on. Answers whether it does so now.
+     * {@code next}, and then goes on. Returns whether it does so now.
      *
      * @param handedOut an entry that is known to be committed, although the commit index on the disk may lag
      */

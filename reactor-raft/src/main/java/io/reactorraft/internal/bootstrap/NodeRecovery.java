@@ -286,7 +286,7 @@ public final class NodeRecovery {
                 .heartbeatTicks(1)
                 .restTicks(Ticker.restTicks(config))
                 .tickNanos(config.heartbeatInterval().toNanos())
-                .maxMessageBytes(Math.min(config.maxAppendBytes(), carried))
+                .maxAppendBytes(Math.min(config.maxAppendBytes(), carried))
                 .maxUncommittedBytes(Math.min(config.maxPendingBytes(), Long.MAX_VALUE / 2) * 2)
                 .maxInflightMessages(config.maxInflightMessages())
                 .maxInflightBytes(config.maxInflightBytes())

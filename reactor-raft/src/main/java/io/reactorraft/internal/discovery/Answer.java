@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param failure why there is no answer, in one line
  * @param refused what the other side has refused; null: nothing
  */
-record Answer(String address, @Nullable SearchNote note, String failure, DialRefusedException.@Nullable Kind refused) {
+public record Answer(
+        String address, @Nullable SearchNote note, String failure, DialRefusedException.@Nullable Kind refused) {
 
-    Answer(String address, @Nullable SearchNote note, String failure) {
+    public Answer(String address, @Nullable SearchNote note, String failure) {
         this(address, note, failure, null);
     }
 
@@ -30,11 +31,11 @@ record Answer(String address, @Nullable SearchNote note, String failure, DialRef
                 error.getCause() instanceof DialRefusedException cause ? cause.kind() : null);
     }
 
-    boolean refusesHandshake() {
+    public boolean refusesHandshake() {
         return refused == DialRefusedException.Kind.HANDSHAKE;
     }
 
-    boolean refusesConnection() {
+    public boolean refusesConnection() {
         return refused == DialRefusedException.Kind.CONNECTION;
     }
 
@@ -43,22 +44,22 @@ record Answer(String address, @Nullable SearchNote note, String failure, DialRef
         return note == null && refused == null;
     }
 
-    boolean is(SearchNote.Phase phase) {
+    public boolean is(SearchNote.Phase phase) {
         return note != null && note.getPhase() == phase;
     }
 
     /** The group of a member; null for every other answer. */
     @Nullable
-    GroupOrigin group() {
+    public GroupOrigin group() {
         return note != null && is(SearchNote.Phase.MEMBER) ? note.getGroup() : null;
     }
 
-    boolean hasLeader() {
+    public boolean hasLeader() {
         return note != null && is(SearchNote.Phase.MEMBER) && note.getHasLeader();
     }
 
     /** The youngest group among these answers. */
-    static Optional<GroupOrigin> youngestGroup(List<Answer> answers) {
+    public static Optional<GroupOrigin> youngestGroup(List<Answer> answers) {
         return answers.stream().flatMap(each -> Stream.ofNullable(each.group())).max(Origins.BY_YOUTH);
     }
 }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /** Chooses the address of an instance that no list names. */
-final class ChosenAddress {
+public final class ChosenAddress {
 
     static final int DEFAULT_PORT = 7001;
 
@@ -31,7 +31,7 @@ final class ChosenAddress {
     private ChosenAddress() {}
 
     /** Whether the setting leaves the port to the system. */
-    static boolean takesAnyPort(String listen) {
+    public static boolean takesAnyPort(String listen) {
         return listen.endsWith(ANY_PORT);
     }
 
@@ -51,7 +51,7 @@ final class ChosenAddress {
      * @param listen null: not said
      * @param port 0: the default port, or else a free one
      */
-    static Mono<String> towards(String storeHost, @Nullable String listen, int port) {
+    public static Mono<String> towards(String storeHost, @Nullable String listen, int port) {
         return Mono.fromCallable(() -> choose(storeHost, listen, port)).subscribeOn(RaftSchedulers.blocking());
     }
 

@@ -34,7 +34,7 @@ import reactor.core.scheduler.Scheduler;
  * <p>The group begins with the versions that were in force, or that all instances know. The founder may be the only one that knows later
  * ones.
  */
-final class FirstSnapshot {
+public final class FirstSnapshot {
 
     /** Earlier groups that a group remembers. An instance may miss a short-lived group, and its older state is not lost for that. */
     static final int MAX_SOURCES = 8;
@@ -52,7 +52,7 @@ final class FirstSnapshot {
      * @param others what all other instances have said in the deciding round
      * @param inheritance null: the group has no store
      */
-    FirstSnapshot(
+    public FirstSnapshot(
             Instance instance,
             @Nullable AppliedView survivor,
             SearchNote own,
@@ -83,12 +83,12 @@ final class FirstSnapshot {
         this.origin = begun.build();
     }
 
-    GroupOrigin origin() {
+    public GroupOrigin origin() {
         return origin;
     }
 
     /** Log and snapshots are open, and empty. */
-    Mono<Void> write(NodeServices services, Path dataDir, io.reactorraft.proto.Member self) {
+    public Mono<Void> write(NodeServices services, Path dataDir, io.reactorraft.proto.Member self) {
         Scheduler apply = instance.threads().apply();
         Mono<Void> prepared = survivor == null ? instance.machines().restoreFirstStates(apply) : Mono.empty();
         return prepared.then(openStore(dataDir))

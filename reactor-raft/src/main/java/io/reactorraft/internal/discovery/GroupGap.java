@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> The control queue; {@link #sinceItBegan} on any thread.
  */
-final class GroupGap {
+public final class GroupGap {
     /** Between two such rounds, and between the last and the group. No group comes and goes in that time. */
-    static final Duration LONGEST_BREAK = Duration.ofSeconds(10);
+    static final Duration MAX_BREAK = Duration.ofSeconds(10);
 
     private @Nullable Long firstNanos;
     private long lastNanos;
@@ -21,7 +21,7 @@ final class GroupGap {
     private volatile @Nullable Long beganNanos;
 
     /** A silent address may be a member, or an instance of a program without a node. */
-    void round(boolean isListed, List<Answer> answers, long nowNanos) {
+    public void round(boolean isListed, List<Answer> answers, long nowNanos) {
         beganNanos = null;
         boolean continues = isUnbroken && isRecent(nowNanos);
         isUnbroken = isListed
@@ -34,18 +34,18 @@ final class GroupGap {
     }
 
     /** The instance bootstraps a group, or joins one. */
-    void end(long nowNanos) {
+    public void end(long nowNanos) {
         beganNanos = isRecent(nowNanos) ? firstNanos : null;
         firstNanos = null;
         isUnbroken = false;
     }
 
     private boolean isRecent(long nowNanos) {
-        return nowNanos - lastNanos <= LONGEST_BREAK.toNanos();
+        return nowNanos - lastNanos <= MAX_BREAK.toNanos();
     }
 
     /** Empty: this instance has seen no gap. */
-    Optional<Duration> sinceItBegan(long nowNanos) {
+    public Optional<Duration> sinceItBegan(long nowNanos) {
         return Optional.ofNullable(beganNanos).map(began -> Duration.ofNanos(nowNanos - began));
     }
 }

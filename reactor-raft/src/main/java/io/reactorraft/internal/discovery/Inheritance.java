@@ -1,10 +1,10 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Claimant;
+import io.reactorraft.internal.groupstore.Positions;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.Program;
-import io.reactorraft.internal.store.Positions;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.GroupState;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param claims by the name of each part that has stored some
  */
-record Inheritance(GroupRecord record, Map<String, Map<String, byte[]>> claims) {
+public record Inheritance(GroupRecord record, Map<String, Map<String, byte[]>> claims) {
 
     /** {@code state} is what the group begins with; null: nothing. */
     void describe(GroupOrigin.Builder origin, @Nullable AppliedView state) {

@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
  * @param threads its apply and signal schedulers are serial queues, so the work of one membership comes before that of the next
  * @param control runs every decision, and every answer to another instance
  */
-record Instance(
+public record Instance(
         InstanceSettings settings,
         InstanceServices services,
         Machines<?, ?> machines,
@@ -23,7 +23,7 @@ record Instance(
         Lifecycle lifecycle,
         SerialQueue control) {
 
-    static Instance of(
+    public static Instance of(
             InstanceSettings settings, InstanceServices services, Machines<?, ?> machines, NodeThreads threads) {
         Lifecycle lifecycle = new Lifecycle(
                 "the node of group '" + settings.groupId() + "'",
@@ -34,38 +34,38 @@ record Instance(
                 settings, services, machines, shared, lifecycle, new SerialQueue(threads.timers(), lifecycle::fail));
     }
 
-    SerialQueue signals() {
+    public SerialQueue signals() {
         return lifecycle.signals();
     }
 
-    long nanoTime() {
+    public long nanoTime() {
         return threads.nanoTime().getAsLong();
     }
 
     /** Completes on the control queue after this time. */
-    Mono<Void> pause(Duration time) {
+    public Mono<Void> pause(Duration time) {
         return Mono.delay(time, threads.timers()).publishOn(control).then();
     }
 
     /** Repeats the try, with pauses, until it emits. */
-    <T> Mono<T> untilEmitted(Mono<T> attempt, Duration pause) {
+    public <T> Mono<T> untilEmitted(Mono<T> attempt, Duration pause) {
         return attempt.repeatWhenEmpty(
                 rounds -> rounds.concatMap(round -> pause(pause).thenReturn(round)));
     }
 
     /** Waits for the step, for one share of the time that a stop may take. A slower step goes on by itself. Never fails. */
-    Mono<Void> briefly(Mono<Void> step) {
+    public Mono<Void> briefly(Mono<Void> step) {
         return step.cache()
                 .timeout(NodeSettings.shareOfGrace(settings.config(), 1), threads.timers())
                 .onErrorComplete();
     }
 
-    void count(Metric metric) {
+    public void count(Metric metric) {
         services.metrics().record(metric, settings.groupId(), null, 1);
     }
 
     /** The beginning of each line that this membership logs. */
-    String logPrefix(String id) {
+    public String logPrefix(String id) {
         return settings.groupId() + "/" + id;
     }
 }

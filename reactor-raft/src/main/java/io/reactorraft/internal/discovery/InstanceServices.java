@@ -42,7 +42,7 @@ public record InstanceServices(
     }
 
     /** The inner node closes none of them: the search uses them before it, and answers until it has ended. */
-    NodeServices ofMember(String id) {
+    public NodeServices ofMember(String id) {
         return new NodeServices(
                 transports.apply(id), false, logs.apply(id), false, snapshots.apply(id), false, metrics, tracing);
     }

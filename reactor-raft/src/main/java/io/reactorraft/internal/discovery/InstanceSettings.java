@@ -63,12 +63,12 @@ public record InstanceSettings(
     }
 
     /** The names that a certificate of all instances may have. A store has no DNS name, so the cluster id stands for it. */
-    List<String> serviceNames() {
+    public List<String> serviceNames() {
         return discovery instanceof StoreDiscovery ? List.of(clusterId) : discovery.serviceNames();
     }
 
     /** The settings of one membership. {@code seeds} is empty for the member that bootstraps the group. */
-    NodeSettings ofMember(String id, String at, Path directory, List<String> seeds) {
+    public NodeSettings ofMember(String id, String at, Path directory, List<String> seeds) {
         return new NodeSettings(
                 clusterId,
                 groupId,

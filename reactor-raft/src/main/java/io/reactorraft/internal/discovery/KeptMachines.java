@@ -18,7 +18,7 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Threads.</b> The control queue; the state machines are called on the apply thread, while no member runs.
  */
-final class KeptMachines {
+public final class KeptMachines {
 
     /** Files that the status names. */
     static final int MAX_NAMED_FILES = 16;
@@ -35,7 +35,7 @@ final class KeptMachines {
     }
 
     /** A member has ended. {@code remains} is null if its state is half restored, or halted: that counts as none. */
-    void take(@Nullable AppliedView remains) {
+    public void take(@Nullable AppliedView remains) {
         if (remains == null) {
             held = null;
         } else if (remains.index() > 0) {
@@ -45,17 +45,17 @@ final class KeptMachines {
     }
 
     /** The state machines hold what the store has. */
-    void loaded(AppliedView state) {
+    public void loaded(AppliedView state) {
         held = state;
         isSaved = true;
     }
 
     @Nullable
-    AppliedView held() {
+    public AppliedView held() {
         return held;
     }
 
-    SearchRank.Builder rank() {
+    public SearchRank.Builder rank() {
         AppliedView view = held;
         return view == null
                 ? SearchRank.newBuilder()
@@ -65,7 +65,7 @@ final class KeptMachines {
     }
 
     /** Saves the state to a file if this group lacks some of it. Emits, on the control queue, a sentence that tells of it. Never fails. */
-    Mono<String> saveUnlessPartOf(GroupOrigin group, String id) {
+    public Mono<String> saveUnlessPartOf(GroupOrigin group, String id) {
         return Mono.defer(() -> {
             AppliedView view = held;
             if (view == null
@@ -104,7 +104,7 @@ final class KeptMachines {
     }
 
     /** Any thread. */
-    List<String> files() {
+    public List<String> files() {
         return files;
     }
 }

@@ -4,6 +4,7 @@ import io.reactorraft.Alarm;
 import io.reactorraft.Member;
 import io.reactorraft.StoreDiscovery;
 import io.reactorraft.spi.RaftSchedulers;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,7 +18,10 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Threads.</b> The control queue; the getters on any thread.
  */
-final class Listing {
+public final class Listing {
+
+    /** From the begin of a look-up to the decision. The settle time has 5 s for it, beyond the age of the oldest list. */
+    public static final Duration MAX_ROUND = Duration.ofSeconds(4);
 
     /** Several times the members that a group can have. */
     static final int MAX_ADDRESSES = 1_024;
@@ -47,12 +51,12 @@ final class Listing {
     }
 
     /** The node starts. */
-    void begin() {
+    public void begin() {
         startedNanos = instance.nanoTime();
     }
 
     /** Emits the sorted list on the control queue; nothing if the look-up has failed. Fails if the own address is ambiguous. */
-    Mono<List<String>> lookUp() {
+    public Mono<List<String>> lookUp() {
         return Mono.defer(() -> {
             boolean isDue =
                     instance.nanoTime() - startedNanos >= settings.settle().toNanos();
@@ -60,7 +64,7 @@ final class Listing {
                     .subscribeOn(RaftSchedulers.offTimers())
                     .cancelOn(RaftSchedulers.offTimers())
                     .switchIfEmpty(Mono.error(() -> new IllegalStateException("it completed without a list")))
-                    .timeout(BootstrapRule.LONGEST_ROUND, instance.threads().timers())
+                    .timeout(MAX_ROUND, instance.threads().timers())
                     .map(Listing::checked)
                     .publishOn(instance.control())
                     .doOnError(error -> failure = reason(error))
@@ -72,7 +76,7 @@ final class Listing {
 
     private static String reason(Throwable error) {
         return error instanceof TimeoutException
-                ? "no answer within " + BootstrapRule.LONGEST_ROUND.toSeconds() + " s"
+                ? "no answer within " + MAX_ROUND.toSeconds() + " s"
                 : Objects.requireNonNullElse(error.getMessage(), error.toString());
     }
 
@@ -118,32 +122,32 @@ final class Listing {
                         > SETTLE_TIMES_AFTER_READINESS * settings.settle().toNanos();
     }
 
-    boolean namesThisInstance(List<String> list) {
+    public boolean namesThisInstance(List<String> list) {
         String own = address;
         return own != null && list.contains(own);
     }
 
     /** With a store, the instance chooses its address itself; null: it chooses again. */
-    void chose(@Nullable String own) {
+    public void chose(@Nullable String own) {
         address = own;
     }
 
     /** With a store, the members stand for the list. */
-    void recorded(List<String> members) {
+    public void recorded(List<String> members) {
         latest = members.stream().sorted().toList();
     }
 
     /** The list without this instance. */
-    List<String> others(List<String> list) {
+    public List<String> others(List<String> list) {
         return list.stream().filter(each -> !each.equals(address)).toList();
     }
 
-    List<String> latest() {
+    public List<String> latest() {
         return latest;
     }
 
     @Nullable
-    String address() {
+    public String address() {
         return address;
     }
 
@@ -162,22 +166,22 @@ final class Listing {
         readyNanos = instance.nanoTime();
     }
 
-    void probeChanged() {
+    public void probeChanged() {
         probeChangedNanos = instance.nanoTime();
     }
 
     /** Whether the list may have named this instance because it became ready. Such a list hides those that start or stop. */
-    boolean followsReadiness() {
+    public boolean followsReadiness() {
         return followsReadiness;
     }
 
     /** Whether the list is not fit for a bootstrap by this instance. */
-    boolean bars() {
+    public boolean bars() {
         return wasListed ? followsReadiness : wasOverdue;
     }
 
     /** Whether the list has had its time to name everybody. One that comes late gets the settle time anew. */
-    boolean hasSettled() {
+    public boolean hasSettled() {
         if (!wasListed) {
             return wasOverdue;
         }

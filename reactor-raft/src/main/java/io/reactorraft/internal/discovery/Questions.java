@@ -20,9 +20,9 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Threads.</b> Answers are given, and emitted, on the control queue.
  */
-final class Questions implements Transport.Receiver {
+public final class Questions implements Transport.Receiver {
 
-    static final Duration PATIENCE = Duration.ofSeconds(2);
+    public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** Fewer than the transport has connections for single requests. */
     static final int MAX_AT_ONCE = 56;
@@ -33,7 +33,7 @@ final class Questions implements Transport.Receiver {
     private final UnaryOperator<SearchNote> answerer;
 
     /** {@code answerer} gets the note of the asker. */
-    Questions(Instance instance, Transport transport, UnaryOperator<SearchNote> answerer) {
+    public Questions(Instance instance, Transport transport, UnaryOperator<SearchNote> answerer) {
         this.instance = instance;
         this.transport = transport;
         this.group = groupOf(instance.settings().groupId());
@@ -46,17 +46,18 @@ final class Questions implements Transport.Receiver {
     }
 
     /** Answers from now on. */
-    Disposable open() {
+    public Disposable open() {
         return transport.join(group, this);
     }
 
     /** One answer for each address, in the order of the addresses. Never fails. */
-    Mono<List<Answer>> ask(List<String> addresses, SearchNote own) {
-        return askUntil(addresses, own, PATIENCE, answer -> false);
+    public Mono<List<Answer>> ask(List<String> addresses, SearchNote own) {
+        return askUntil(addresses, own, TIMEOUT, answer -> false);
     }
 
     /** The same, without the answers that come after one that is enough. */
-    Mono<List<Answer>> askUntil(List<String> addresses, SearchNote own, Duration patience, Predicate<Answer> isEnough) {
+    public Mono<List<Answer>> askUntil(
+            List<String> addresses, SearchNote own, Duration patience, Predicate<Answer> isEnough) {
         return Flux.fromIterable(addresses)
                 .flatMap(address -> askOne(address, own, patience), MAX_AT_ONCE)
                 .takeUntil(isEnough)

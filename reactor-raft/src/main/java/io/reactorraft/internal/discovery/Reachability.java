@@ -6,28 +6,28 @@ package io.reactorraft.internal.discovery;
  *
  * <p><b>Threads.</b> Any.
  */
-final class Reachability {
+public final class Reachability {
     private volatile boolean isInDoubt;
     private volatile boolean wasAdmitted;
 
-    void refusedAsUnreachable() {
+    public void refusedAsUnreachable() {
         isInDoubt = true;
     }
 
     /** A living group does not answer. For a former member, that is more likely a fault that passes. */
-    void groupIsOutOfReach() {
+    public void groupIsOutOfReach() {
         if (!wasAdmitted) {
             isInDoubt = true;
         }
     }
 
     /** This instance has caught up in a group. */
-    void admitted() {
+    public void admitted() {
         wasAdmitted = true;
         isInDoubt = false;
     }
 
-    boolean isInDoubt() {
+    public boolean isInDoubt() {
         return isInDoubt;
     }
 }

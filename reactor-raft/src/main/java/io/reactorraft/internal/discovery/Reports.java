@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads.</b> The control queue; the getters on any thread.
  */
-final class Reports {
+public final class Reports {
 
     /** How long the alarm lasts after two groups have met. */
     static final Duration TWO_GROUPS_LIFE = Duration.ofMinutes(1);
@@ -31,7 +31,7 @@ final class Reports {
 
     private final Instance instance;
     private final Listing listing;
-    private final Readiness readiness;
+    private final RolloutReadiness readiness;
     private final Supplier<List<Alarm>> ofStore;
     private volatile List<DiscoveryStatus.Wait> waits = List.of();
     private volatile boolean waitsForSilence;
@@ -42,7 +42,7 @@ final class Reports {
 
     private record Meeting(Alarm alarm, long nanos) {}
 
-    Reports(Instance instance, Listing listing, Readiness readiness, Supplier<List<Alarm>> ofStore) {
+    public Reports(Instance instance, Listing listing, RolloutReadiness readiness, Supplier<List<Alarm>> ofStore) {
         this.ofStore = ofStore;
         this.instance = instance;
         this.listing = listing;
@@ -55,7 +55,7 @@ final class Reports {
      * @param own what the instance itself waits for, as a sentence; empty: nothing
      * @param isExpected whether the wait is part of every start. Only the wait for a silent address after the settle time is not
      */
-    void waits(String id, String own, List<DiscoveryStatus.Wait> addresses, boolean isExpected) {
+    public void waits(String id, String own, List<DiscoveryStatus.Wait> addresses, boolean isExpected) {
         List<String> sentences = new ArrayList<>(List.of("has no group."));
         if (!own.isEmpty()) {
             sentences.add(own);
@@ -81,14 +81,14 @@ final class Reports {
         waitsForSilence = !isExpected;
     }
 
-    void waitsNoLonger() {
+    public void waitsNoLonger() {
         waits = List.of();
         waiting = null;
         waitsForSilence = false;
     }
 
     /** After each look-up. */
-    void lookedUp(String id) {
+    public void lookedUp(String id) {
         Optional<Alarm> now = listing.alarm();
         if (!now.equals(loggedOfList)) {
             now.ifPresent(alarm -> LOG.warn("{} {}", instance.logPrefix(id), alarm.message()));
@@ -97,7 +97,7 @@ final class Reports {
     }
 
     /** Web and worker instances may share a group on purpose, so nobody is refused. Members without the tag do not count. */
-    void members(String id, List<Member> members) {
+    public void members(String id, List<Member> members) {
         List<String> names = members.stream()
                 .flatMap(member -> Stream.ofNullable(member.tags().get(Discovery.APPLICATION_TAG)))
                 .distinct()
@@ -119,7 +119,7 @@ final class Reports {
     }
 
     /** {@code outcome} says what becomes of the two groups. */
-    void twoGroups(String id, String outcome) {
+    public void twoGroups(String id, String outcome) {
         Alarm now = new Alarm(
                 Alarm.Kind.TWO_GROUPS,
                 "has met a second group. " + outcome
@@ -136,15 +136,15 @@ final class Reports {
                 .map(Meeting::alarm);
     }
 
-    List<DiscoveryStatus.Wait> waitsFor() {
+    public List<DiscoveryStatus.Wait> waitsFor() {
         return waits;
     }
 
-    boolean waitsForSilentAddress() {
+    public boolean waitsForSilentAddress() {
         return waitsForSilence;
     }
 
-    List<Alarm> alarms() {
+    public List<Alarm> alarms() {
         Stream<Alarm> own = Stream.of(
                         listing.alarm(), Optional.ofNullable(waiting), twoGroups(), Optional.ofNullable(mixed))
                 .flatMap(Optional::stream);
@@ -152,7 +152,7 @@ final class Reports {
     }
 
     /** Why a request cannot be served. */
-    String whyNoGroup() {
+    public String whyNoGroup() {
         return listing.alarm()
                 .or(() -> ofStore.get().stream().findFirst())
                 .or(() -> Optional.ofNullable(waiting))

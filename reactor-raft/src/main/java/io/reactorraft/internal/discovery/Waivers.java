@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads.</b> The control queue.
  */
-final class Waivers {
+public final class Waivers {
 
     /** Beyond the settle time. A later instance may get the same address, so no waiver lasts. */
     static final Duration LIFE = Duration.ofMinutes(5);
@@ -29,7 +29,7 @@ final class Waivers {
     private final long lifeNanos;
     private final SortedMap<String, Long> endNanos = new TreeMap<>(); // only listed addresses, which bounds it
 
-    Waivers(Instance instance, Listing listing) {
+    public Waivers(Instance instance, Listing listing) {
         this.instance = instance;
         this.listing = listing;
         this.lifeNanos = LIFE.plus(instance.settings().settle()).toNanos();
@@ -40,7 +40,7 @@ final class Waivers {
      *
      * @throws RaftException.Rejected unless it names one other listed address
      */
-    void add(String typed) {
+    public void add(String typed) {
         String wanted = typed.strip();
         List<String> others = listing.others(listing.latest());
         List<String> named = others.stream()
@@ -58,7 +58,7 @@ final class Waivers {
     }
 
     /** Takes over what another instance was told. */
-    void hear(SearchNote note) {
+    public void hear(SearchNote note) {
         for (WaivedAddress each : note.getWaivedList()) {
             if (!endNanos.containsKey(each.getAddress())
                     && listing.others(listing.latest()).contains(each.getAddress())) {
@@ -77,9 +77,9 @@ final class Waivers {
     }
 
     /** What to pass on. The last seconds are kept back, or the time of travel would renew a waiver for ever. */
-    List<WaivedAddress> told() {
+    public List<WaivedAddress> told() {
         forgetOld();
-        long soon = instance.nanoTime() + 2 * Questions.PATIENCE.toNanos();
+        long soon = instance.nanoTime() + 2 * Questions.TIMEOUT.toNanos();
         return endNanos.entrySet().stream()
                 .filter(each -> each.getValue() - soon > 0)
                 .map(each -> WaivedAddress.newBuilder()
@@ -89,20 +89,20 @@ final class Waivers {
                 .toList();
     }
 
-    boolean covers(String address) {
+    public boolean covers(String address) {
         forgetOld();
         return endNanos.containsKey(address);
     }
 
     /** Whether the answer is left out of a round: a waiver covers silence, and an instance that never settles. It covers no group. */
-    boolean excuses(Answer answer) {
+    public boolean excuses(Answer answer) {
         boolean saysNothing =
                 answer.note() == null || answer.is(SearchNote.Phase.NOT_YET) || answer.is(SearchNote.Phase.ENDS);
         return saysNothing && covers(answer.address());
     }
 
     /** There is a leader. */
-    void clear() {
+    public void clear() {
         endNanos.clear();
     }
 

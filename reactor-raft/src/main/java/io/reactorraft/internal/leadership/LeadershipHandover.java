@@ -44,7 +44,7 @@ public final class LeadershipHandover {
     static final long BETWEEN_HANDOVERS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Handovers that a leader with a stalled disk tries. Then it falls silent, so that the others elect a leader. */
-    static final int MOST_HANDOVERS = 2;
+    static final int MAX_HANDOVERS = 2;
 
     private final NodeContext node;
     private final MemberDirectory members;
@@ -110,7 +110,7 @@ public final class LeadershipHandover {
         }
         // A successor may need entries that can only be read from the disk that hangs. Others hold them, too, and elect
         // one of their own.
-        boolean inVain = leads && handoversWhileStalled > MOST_HANDOVERS;
+        boolean inVain = leads && handoversWhileStalled > MAX_HANDOVERS;
         silent = inVain && (silent || areOthersEnough(core));
     }
 

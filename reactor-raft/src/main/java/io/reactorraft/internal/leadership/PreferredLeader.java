@@ -32,10 +32,10 @@ final class PreferredLeader {
     static final int PATIENT_TIMEOUTS = 10;
 
     /** Also with short election timeouts. It outlasts the five seconds by which the starter moves the leadership ahead of a job. */
-    static final Duration LEAST_PATIENCE = Duration.ofSeconds(8);
+    static final Duration MIN_DELAY = Duration.ofSeconds(8);
 
     /** Each failure doubles the pause before the next handover to that member, so often at most. */
-    static final int MOST_DOUBLINGS = 6;
+    static final int MAX_DOUBLINGS = 6;
 
     private final NodeContext node;
     private final MemberDirectory members;
@@ -62,7 +62,7 @@ final class PreferredLeader {
         this.successors = handover.successors();
         this.work = work;
         this.patienceNanos =
-                Math.max(PATIENT_TIMEOUTS * node.config().electionTimeout().toNanos(), LEAST_PATIENCE.toNanos());
+                Math.max(PATIENT_TIMEOUTS * node.config().electionTimeout().toNanos(), MIN_DELAY.toNanos());
     }
 
     /** Once a tick. Does nothing while no member has a higher priority than this node. */
@@ -101,7 +101,7 @@ final class PreferredLeader {
         }
     }
 
-    /** The wait for leader work may have been long, so everything is checked again. Answers whether the transfer has begun. */
+    /** The wait for leader work may have been long, so everything is checked again. Returns whether the transfer has begun. */
     private boolean transfer(RawNode core, PriorityHandover due) {
         boolean begins = due.equals(attempt)
                 && core.term() == due.term()
@@ -121,7 +121,7 @@ final class PreferredLeader {
     private void end(RawNode core, PriorityHandover running, boolean hasFailed) {
         String heir = running.heir();
         if (hasFailed) {
-            int failures = Math.min(failures(heir) + 1, MOST_DOUBLINGS);
+            int failures = Math.min(failures(heir) + 1, MAX_DOUBLINGS);
             pause(heir, failures, patienceNanos << failures);
             LOG.warn(
                     "{} has handed leadership to {} for its priority, which has not taken over. The next try is in {} s at the earliest",

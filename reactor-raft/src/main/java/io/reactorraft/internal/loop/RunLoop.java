@@ -44,7 +44,7 @@ import reactor.core.scheduler.Scheduler;
 public final class RunLoop {
 
     /** Turns in a row. Then the other tasks of this thread have their turn, the tick first of all. */
-    private static final int MOST_TURNS = 64;
+    private static final int MAX_TURNS = 64;
 
     private final Inbox inbox = new Inbox();
     private final AtomicInteger wakeups = new AtomicInteger();
@@ -65,7 +65,7 @@ public final class RunLoop {
         /** Before the events. */
         default void beforeEvents(RawNode core) {}
 
-        /** Between the events and the Ready. Answers whether more waits than one turn takes: another turn follows at once. */
+        /** Between the events and the Ready. Returns whether more waits than one turn takes: another turn follows at once. */
         default boolean take(RawNode core) {
             return false;
         }
@@ -217,7 +217,7 @@ public final class RunLoop {
         int seen = wakeups.get();
         try {
             for (int count = 0; seen != 0 && !ended; count++) {
-                if (count == MOST_TURNS) {
+                if (count == MAX_TURNS) {
                     drainSoon();
                     return;
                 }

@@ -32,13 +32,13 @@ import reactor.core.scheduler.Scheduler;
  * back before it says yes. Asking twice does no harm.
  *
  * <p>A final refusal ends the node with a {@link StartRefusedException} that says why. If nobody answers, or nobody leads, it goes on
- * asking for {@link #PATIENCE} request timeouts.
+ * asking for {@link #TIMEOUTS_TO_WAIT} request timeouts.
  */
 final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
 
     /** In request timeouts. */
-    static final int PATIENCE = 6;
+    static final int TIMEOUTS_TO_WAIT = 6;
 
     /** A refusal counts after so many rounds in a row in which somebody refuses this node and nobody takes its request. */
     static final int REFUSED_ROUNDS = 5;
@@ -76,7 +76,7 @@ final class Joining {
                     "'" + settings.id() + "' is none of the members that start the group, and " + settings.dataDir()
                             + " is empty: say which members to ask to join"));
         }
-        Duration patience = settings.config().requestTimeout().multipliedBy(PATIENCE);
+        Duration patience = settings.config().requestTimeout().multipliedBy(TIMEOUTS_TO_WAIT);
         return Flux.fromIterable(seeds)
                 .concatMap(this::ask, 0)
                 .next()

@@ -134,7 +134,7 @@ final class VoterReconciler implements MemberChanges {
         return !member.id().equals(settings.id()) && member.health().compareTo(Health.SILENT) < 0;
     }
 
-    /** Answers whether there was something to do. */
+    /** Returns whether there was something to do. */
     private boolean takeStep(RawNode core, Roster roster, List<Candidate> members, long nowNanos) {
         if (core.tieBreak().isAlone()) {
             // The other voter keeps its session as a learner, and gets its vote back once it has acknowledged this
@@ -243,7 +243,7 @@ final class VoterReconciler implements MemberChanges {
         return propose(core, changes, told);
     }
 
-    /** Answers whether a change was appended. */
+    /** Returns whether a change was appended. */
     private boolean propose(RawNode core, List<ConfChangeSingle> changes, List<Member> told) {
         if (changes.isEmpty()) {
             return false;

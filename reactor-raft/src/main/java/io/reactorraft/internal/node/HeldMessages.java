@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The question whether this node still leads, which reads wait for, to more members than it needs.
  * </ul>
  *
- * <p>What is still held after {@link #MOST_PATIENCE} is sent. Members that are not asked need that, too: it is the only heartbeat that they
+ * <p>What is still held after {@link #MAX_TIMEOUT} is sent. Members that are not asked need that, too: it is the only heartbeat that they
  * get while there are reads. If an answer takes longer, those that have answered last are asked first from then on.
  *
  * <p><b>Threads.</b> Loop only.
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldMessages {
 
     /** So much later at most a follower hears of a commit, or a read is answered while a voter is slow. */
-    static final Duration MOST_PATIENCE = Duration.ofMillis(5);
+    static final Duration MAX_TIMEOUT = Duration.ofMillis(5);
 
     private final NodeContext node;
     private final MessageFilter filter;
@@ -58,7 +58,7 @@ final class HeldMessages {
         this.filter = filter;
         this.log = log;
         Duration mayBeLate = node.config().heartbeatInterval().dividedBy(2);
-        this.patience = mayBeLate.compareTo(MOST_PATIENCE) < 0 ? mayBeLate : MOST_PATIENCE;
+        this.patience = mayBeLate.compareTo(MAX_TIMEOUT) < 0 ? mayBeLate : MAX_TIMEOUT;
     }
 
     /** Whether the message is to leave now. */

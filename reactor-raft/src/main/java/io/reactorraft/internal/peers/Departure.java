@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers whether this running node must end because it does not belong to its group, and ends it. There are three reasons:
+ * Returns whether this running node must end because it does not belong to its group, and ends it. There are three reasons:
  *
  * <ul>
  *   <li>Its own log says that it was removed.

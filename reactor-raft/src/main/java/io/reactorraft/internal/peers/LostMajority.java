@@ -20,7 +20,7 @@ final class LostMajority {
     private static final Logger LOG = LoggerFactory.getLogger(LostMajority.class);
 
     /** Longer than most restarts take. */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final NodeSettings settings;
     private @Nullable Long sinceNanos;
@@ -38,7 +38,7 @@ final class LostMajority {
             hasWarned = false;
         } else if (sinceNanos == null) {
             sinceNanos = nowNanos;
-        } else if (!hasWarned && nowNanos - sinceNanos >= PATIENCE.toNanos()) {
+        } else if (!hasWarned && nowNanos - sinceNanos >= TIMEOUT.toNanos()) {
             hasWarned = true;
             warn(missing, status.lastIndex());
         }
@@ -60,7 +60,7 @@ final class LostMajority {
                         + " network. Only if their data is lost for good, let the survivor with the newest log go on alone."
                         + " Writes that only the others had are lost then. If that survivor is this member: {}",
                 settings.logPrefix(),
-                PATIENCE.toSeconds(),
+                TIMEOUT.toSeconds(),
                 missing.stream()
                         .map(peer -> peer.member().id() + " at " + peer.member().address())
                         .collect(Collectors.joining(", ")),

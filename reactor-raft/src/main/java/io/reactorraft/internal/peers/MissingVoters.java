@@ -19,10 +19,10 @@ import java.util.stream.Stream;
  */
 final class MissingVoters {
 
-    /** So long a member is without a leader before it draws conclusions; with slow elections, {@link #PATIENCE_TIMEOUTS} of those. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** So long a member is without a leader before it draws conclusions; with slow elections, {@link #TIMEOUTS_TO_WAIT} of those. */
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private static final int PATIENCE_TIMEOUTS = 5;
+    private static final int TIMEOUTS_TO_WAIT = 5;
 
     private final String selfId;
     private final GoneMembers goneMembers;
@@ -36,8 +36,8 @@ final class MissingVoters {
         this.selfId = settings.id();
         this.goneMembers = goneMembers;
         this.patienceNanos = Math.max(
-                PATIENCE.toNanos(),
-                PATIENCE_TIMEOUTS * settings.config().electionTimeout().toNanos());
+                TIMEOUT.toNanos(),
+                TIMEOUTS_TO_WAIT * settings.config().electionTimeout().toNanos());
     }
 
     /** Once a tick. */

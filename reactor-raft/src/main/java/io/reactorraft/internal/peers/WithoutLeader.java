@@ -13,7 +13,7 @@ import java.util.List;
  * <p><b>Threads.</b> Loop only.
  */
 final class WithoutLeader {
-    private static final int PATIENCE_TIMEOUTS = 5;
+    private static final int TIMEOUTS_TO_WAIT = 5;
     private static final WarningTurns TURNS = new WarningTurns();
 
     private final Duration patience;
@@ -21,8 +21,8 @@ final class WithoutLeader {
     private long sinceNanos;
 
     WithoutLeader(Duration electionTimeout) {
-        Duration elections = electionTimeout.multipliedBy(PATIENCE_TIMEOUTS);
-        this.patience = elections.compareTo(LostMajority.PATIENCE) > 0 ? elections : LostMajority.PATIENCE;
+        Duration elections = electionTimeout.multipliedBy(TIMEOUTS_TO_WAIT);
+        this.patience = elections.compareTo(LostMajority.TIMEOUT) > 0 ? elections : LostMajority.TIMEOUT;
     }
 
     /** Whether this node may log the alarm. All groups of a process lose their leaders together, so one of them speaks for all. */

@@ -174,7 +174,7 @@ public final class GroupClock {
     private long byMostClocks(long here, long now) {
         long earlier = reached.nearest(here - now) + now;
         Range later = passed;
-        boolean isBehindTheLog = logMillis.getAsLong() - earlier > RuntimeState.MOST_AHEAD_MILLIS;
+        boolean isBehindTheLog = logMillis.getAsLong() - earlier > RuntimeState.MAX_AHEAD_MILLIS;
         return isBehindTheLog && later.lowest != UNKNOWN ? later.nearest(here - now) + now : earlier;
     }
 
@@ -207,7 +207,7 @@ public final class GroupClock {
 
     private void judge(long now) {
         long aheadMillis = aheadMillis(now);
-        if (aheadMillis <= RuntimeState.MOST_AHEAD_MILLIS) {
+        if (aheadMillis <= RuntimeState.MAX_AHEAD_MILLIS) {
             aheadSince = null;
             alarms = List.of();
             return;
@@ -233,6 +233,6 @@ public final class GroupClock {
         long now = monotonicMillis();
         return aheadSince != null
                 && now - aheadSince >= SET_BACK_AFTER.toMillis()
-                && aheadMillis(now) > RuntimeState.MOST_AHEAD_MILLIS; // it may have been set back since the last update
+                && aheadMillis(now) > RuntimeState.MAX_AHEAD_MILLIS; // it may have been set back since the last update
     }
 }

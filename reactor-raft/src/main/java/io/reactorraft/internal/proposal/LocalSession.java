@@ -23,7 +23,7 @@ import reactor.util.retry.Retry;
  */
 public final class LocalSession<C, R> implements Session<C, R> {
     /** So many election timeouts after its first failure, a command gives way to newer ones. */
-    private static final int MOST_PAUSES = 10;
+    private static final int MAX_PAUSES = 10;
 
     /** So often a session is closed whose caller has left. If all tries fail, it expires. */
     private static final int CLOSING_TRIES = 10;
@@ -211,7 +211,7 @@ public final class LocalSession<C, R> implements Session<C, R> {
                 && first != null
                 && latest != null
                 && now - latest < pause
-                && now - first < MOST_PAUSES * pause;
+                && now - first < MAX_PAUSES * pause;
     }
 
     /** Tells the outcome of the command. False if it is not known. */

@@ -23,7 +23,7 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class Backups {
     /** A state machine that emits nothing for so long fails the backup, which would else keep its capture for ever. */
-    static final Duration PATIENCE = Duration.ofMinutes(10);
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final NodeContext node;
     private final Applier<?, ?> applier;
@@ -66,9 +66,9 @@ public final class Backups {
     }
 
     static Flux<ByteBuffer> withPatience(Flux<ByteBuffer> buffers, Scheduler timers) {
-        String why = "the backup has stood still for " + PATIENCE.toMinutes()
+        String why = "the backup has stood still for " + TIMEOUT.toMinutes()
                 + " minutes: see whether the Flux of snapshot() completes, and whether the disk answers";
-        return buffers.timeout(PATIENCE, Flux.error(() -> new RaftException.Overloaded(why, Duration.ZERO)), timers);
+        return buffers.timeout(TIMEOUT, Flux.error(() -> new RaftException.Overloaded(why, Duration.ZERO)), timers);
     }
 
     private RaftException later(String why) {

@@ -28,7 +28,7 @@ public final class LaggingFollowers {
     static final int FAILURES = 3;
 
     /** The pause is two to this power election timeouts at most. */
-    static final int MOST_DOUBLINGS = 6;
+    static final int MAX_DOUBLINGS = 6;
 
     /** A follower that lacks entries and takes none for so long is stuck. */
     static final Duration STUCK = Duration.ofSeconds(30);
@@ -102,7 +102,7 @@ public final class LaggingFollowers {
         }
         long pause = known.failures < 2
                 ? 0
-                : settings.config().electionTimeout().toNanos() << Math.min(known.failures - 2, MOST_DOUBLINGS);
+                : settings.config().electionTimeout().toNanos() << Math.min(known.failures - 2, MAX_DOUBLINGS);
         return nowNanos - known.failedNanos >= pause || !run(peer).equals(known.run); // it may have a larger disk now
     }
 

@@ -16,7 +16,7 @@ final class SnapshotAttempts {
     static final int FAILURES = 3;
 
     /** Failures after which the pause is not doubled any more. */
-    static final int MOST_DOUBLINGS = 6;
+    static final int MAX_DOUBLINGS = 6;
 
     private final RaftConfig config;
     private final String harm;
@@ -33,7 +33,7 @@ final class SnapshotAttempts {
     /** Whether the pause since the last attempt is over. It doubles with each failure. */
     synchronized boolean isRested(Duration pause, long nowNanos) {
         Duration least = pause.isZero() && failures > 0 ? config.heartbeatInterval() : pause;
-        long nanos = least.toNanos() << Math.min(Math.max(failures - 1, 0), MOST_DOUBLINGS);
+        long nanos = least.toNanos() << Math.min(Math.max(failures - 1, 0), MAX_DOUBLINGS);
         return endedNanos == null || nowNanos - endedNanos >= nanos;
     }
 

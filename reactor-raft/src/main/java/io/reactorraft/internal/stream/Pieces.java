@@ -209,7 +209,7 @@ final class Pieces {
                 : Math.min(MAX_KEPT_BYTES, share.applyingBytes().getAsLong());
     }
 
-    /** Lets go of all pieces, unless a cursor has asked since the last call. Answers whether something may be left. */
+    /** Lets go of all pieces, unless a cursor has asked since the last call. Returns whether something may be left. */
     boolean dropUnused() {
         boolean isUsed = wasUsed;
         if (!isUsed) {

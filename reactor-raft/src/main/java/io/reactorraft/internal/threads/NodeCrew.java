@@ -23,7 +23,7 @@ import reactor.core.scheduler.Schedulers;
  * thread does any duty.
  *
  * <p>Usually one thread does all duties in turn, because waking another one takes longer than that. But once it has been at one task for
- * {@value #PATIENCE_NANOS} ns, another thread does what waits. So no duty holds up another one.
+ * {@value #TIMEOUT_NANOS} ns, another thread does what waits. So no duty holds up another one.
  *
  * <p>A crew keeps two threads. It starts further threads while tasks wait and its threads hang, up to one for each duty. Such a spare
  * thread ends after {@value #SPARE_IDLE_SECONDS} s without work.
@@ -32,10 +32,10 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class NodeCrew {
     /** How long a thread may be at one task before another thread does what waits. */
-    static final long PATIENCE_NANOS = 1_000_000;
+    static final long TIMEOUT_NANOS = 1_000_000;
 
     /** How long that may go unnoticed if the task hangs. */
-    static final long MOST_PATIENCE_MILLIS = 20;
+    static final long MAX_TIMEOUT_MILLIS = 20;
 
     /** The pause between two checks while the crew grows. A new thread has had the time to become late by then. */
     private static final long RECHECK_MILLIS = 3;
@@ -149,9 +149,9 @@ public final class NodeCrew {
                 quick++;
             }
         }
-        boolean areEnough = quick > 0 && quick >= late && (quick >= cores || !hasWaited(PATIENCE_NANOS));
+        boolean areEnough = quick > 0 && quick >= late && (quick >= cores || !hasWaited(TIMEOUT_NANOS));
         if (areEnough || asleep == null) {
-            watch(MOST_PATIENCE_MILLIS);
+            watch(MAX_TIMEOUT_MILLIS);
         } else {
             LockSupport.unpark(asleep);
         }
@@ -202,7 +202,7 @@ public final class NodeCrew {
                 quick++;
             }
         }
-        if (!hasWaited(TimeUnit.MILLISECONDS.toNanos(MOST_PATIENCE_MILLIS) / 2)) {
+        if (!hasWaited(TimeUnit.MILLISECONDS.toNanos(MAX_TIMEOUT_MILLIS) / 2)) {
             return;
         }
         int wanted = late > quick ? late : Math.min(1, cores - quick);
@@ -295,7 +295,7 @@ public final class NodeCrew {
         }
 
         boolean isLate() {
-            return duty != null && System.nanoTime() - begunNanos > PATIENCE_NANOS;
+            return duty != null && System.nanoTime() - begunNanos > TIMEOUT_NANOS;
         }
 
         @Override
@@ -306,7 +306,7 @@ public final class NodeCrew {
                 Task task = tasks.poll();
                 if (task != null) {
                     if (!tasks.isEmpty()) {
-                        watch(MOST_PATIENCE_MILLIS); // two tasks may have woken one thread
+                        watch(MAX_TIMEOUT_MILLIS); // two tasks may have woken one thread
                     }
                     perform(task);
                 } else if (isSpare && System.nanoTime() - begunNanos > spareIdleNanos) {

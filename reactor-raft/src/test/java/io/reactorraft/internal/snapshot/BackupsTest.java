@@ -11,7 +11,7 @@ class BackupsTest {
     @Test
     void aBackupThatStandsStillFailsAndReleasesItsCapture() {
         TestPublisher<ByteBuffer> capture = TestPublisher.create();
-        Duration almost = Backups.PATIENCE.minusSeconds(1);
+        Duration almost = Backups.TIMEOUT.minusSeconds(1);
 
         StepVerifier.withVirtualTime(() -> Backups.withPatience(capture.flux(), Schedulers.parallel()))
                 .thenAwait(almost)

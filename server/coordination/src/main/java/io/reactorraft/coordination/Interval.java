@@ -10,7 +10,7 @@ import java.time.Instant;
  */
 record Interval(Duration length, Duration initialDelay, boolean fromEnd) implements Schedule {
     /** Sums of times cannot overflow. */
-    private static final Duration LONGEST = Duration.ofDays(1_000 * 365L);
+    private static final Duration MAX_DURATION = Duration.ofDays(1_000 * 365L);
 
     Interval {
         if (length.compareTo(Duration.ofMillis(1)) < 0) {
@@ -20,8 +20,8 @@ record Interval(Duration length, Duration initialDelay, boolean fromEnd) impleme
             throw new IllegalArgumentException("an initial delay cannot be negative, got " + initialDelay);
         }
         // Long.MAX_VALUE is a common way to say "never again".
-        length = length.compareTo(LONGEST) > 0 ? LONGEST : length;
-        initialDelay = initialDelay.compareTo(LONGEST) > 0 ? LONGEST : initialDelay;
+        length = length.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : length;
+        initialDelay = initialDelay.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : initialDelay;
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class Job {
     private static final Duration ANY_LATENESS = Duration.ofDays(1_000 * 365L);
 
     /** Timers count in nanoseconds. */
-    private static final Duration LONGEST_TIMEOUT = Duration.ofDays(100 * 365L);
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(100 * 365L);
 
     private final String id;
     private final Schedule schedule;
@@ -137,7 +137,7 @@ public final class Job {
         if (limit.isNegative() || limit.isZero()) {
             throw new IllegalArgumentException("the timeout of a job must be more than zero, got " + limit);
         }
-        return with(new Times(times.lateness, limit.compareTo(LONGEST_TIMEOUT) > 0 ? LONGEST_TIMEOUT : limit));
+        return with(new Times(times.lateness, limit.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : limit));
     }
 
     /** How long a run may take; empty: no limit. */

@@ -3,7 +3,7 @@ package io.reactorraft.coordination;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
-import io.reactorraft.coordination.internal.session.LockClaim;
+import io.reactorraft.coordination.internal.session.LockRequest;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.proto.Command;
@@ -69,8 +69,8 @@ final class LockBenchmark {
         long before = usedBytes();
         long session = apply(state, 1, Commands.open("one", 15_000));
         for (int i = 1; i <= LOCKS; i++) {
-            LockClaim claim =
-                    new LockClaim(Kind.LOCK, String.format("warehouse/stock/%07d", i), AcquireTimeout.UNLIMITED, null);
+            LockRequest claim = new LockRequest(
+                    Kind.LOCK, String.format("warehouse/stock/%07d", i), AcquireTimeout.UNLIMITED, null);
             claim.count(i);
             apply(state, i + 1, claim.acquire(session));
         }

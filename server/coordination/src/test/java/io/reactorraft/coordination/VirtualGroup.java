@@ -7,7 +7,7 @@ import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
-import io.reactorraft.coordination.internal.session.LockClaim;
+import io.reactorraft.coordination.internal.session.LockRequest;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.threads.Workers;
@@ -151,7 +151,7 @@ public final class VirtualGroup implements Group {
     /** Another instance takes the lock. Answers its session. */
     public long takeElsewhere(String name) {
         long session = commit(Commands.open("other", Limits.MAX_SESSION_MILLIS)).getNumber();
-        LockClaim claim = new LockClaim(Kind.LOCK, name, AcquireTimeout.UNLIMITED, null);
+        LockRequest claim = new LockRequest(Kind.LOCK, name, AcquireTimeout.UNLIMITED, null);
         claim.count(1);
         commit(claim.acquire(session));
         return session;

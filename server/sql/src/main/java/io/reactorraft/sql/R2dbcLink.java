@@ -25,7 +25,7 @@ final class R2dbcLink implements Link {
     private static final Pattern MARKER = Pattern.compile("\\?");
 
     /** Ends an attempt to connect that a driver or a pool would never end. A connection that comes later is lost. */
-    private static final Duration LONGEST_ATTEMPT = Duration.ofMinutes(10);
+    private static final Duration MAX_ATTEMPT = Duration.ofMinutes(10);
 
     /**
      * MySQL lets a statement wait for the lock of a table for a day or a year, and keeps its session meanwhile. Its drivers of R2DBC cannot
@@ -58,7 +58,7 @@ final class R2dbcLink implements Link {
         // Mono.from would cancel the factory at its first connection.
         return threads.subscribe(Flux.<Connection>defer(() -> Flux.from(factory.create()))
                         .single()
-                        .timeout(LONGEST_ATTEMPT, threads.serial()))
+                        .timeout(MAX_ATTEMPT, threads.serial()))
                 .flatMap(connection -> threads.call(
                                 () -> new R2dbcLink(connection, dialectOf(factory, connection), threads))
                         .flatMap(link -> link.configure(true, IsolationLevel.READ_COMMITTED)

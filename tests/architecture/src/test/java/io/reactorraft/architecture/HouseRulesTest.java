@@ -49,7 +49,7 @@ class HouseRulesTest {
                 HouseRules.NAMES_SAY_WHAT,
                 Layers.NOTHING_POINTS_UPWARDS,
                 Layers.THE_UPPER_MODULES_KEEP_THEIR_ORDER,
-                Layers.THE_API_HAS_ONE_DOOR,
+                Layers.THE_API_HAS_FEW_ENTRY_POINTS,
                 Layers.PACKAGES_HAVE_NO_CYCLE,
                 Layers.NO_SIGNATURE_SHOWS_AN_INTERNAL_TYPE);
     }

@@ -42,11 +42,14 @@ final class Layers {
             "members",
             "bootstrap",
             "node",
-            "store",
-            "discovery");
+            "groupstore",
+            "discovery",
+            "discovery.list",
+            "discovery.record",
+            "discovery.node");
 
     /** The builder and the host make nodes. BlockHound finds the other class by its released name. */
-    private static final DescribedPredicate<JavaClass> DOORS = JavaClass.Predicates.simpleName("RaftNodeBuilder")
+    private static final DescribedPredicate<JavaClass> ENTRY_POINTS = JavaClass.Predicates.simpleName("RaftNodeBuilder")
             .or(JavaClass.Predicates.simpleName("LocalHost"))
             .or(JavaClass.Predicates.simpleName("BlockHoundRules"));
 
@@ -63,8 +66,8 @@ final class Layers {
             .should(use("a higher layer", (from, to) -> layer(to) > layer(from)))
             .because("a file's place says what it may touch");
 
-    static final ArchRule THE_API_HAS_ONE_DOOR = noClasses()
-            .that(resideInAPackage("io.reactorraft").and(DescribedPredicate.not(DOORS.or(OF_THE_TEST_KIT))))
+    static final ArchRule THE_API_HAS_FEW_ENTRY_POINTS = noClasses()
+            .that(resideInAPackage("io.reactorraft").and(DescribedPredicate.not(ENTRY_POINTS.or(OF_THE_TEST_KIT))))
             .should()
             .dependOnClassesThat()
             .resideInAPackage(RUNTIME + ".")
@@ -81,7 +84,7 @@ final class Layers {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(OF_THE_TEST_KIT, DescribedPredicate.alwaysTrue())
-            .ignoreDependency(DOORS, resideInAPackage(RUNTIME + "."));
+            .ignoreDependency(ENTRY_POINTS, resideInAPackage(RUNTIME + "."));
 
     static final ArchRule NO_SIGNATURE_SHOWS_AN_INTERNAL_TYPE = noClasses()
             .that()

@@ -32,7 +32,7 @@ final class AccountsDriver {
         this.tell = tell;
     }
 
-    /** Tells what is booked, sends that many transfers, and stops the members. Answers whether nothing failed. */
+    /** Tells what is booked, sends that many transfers, and stops the members. Returns whether nothing failed. */
     static boolean run(Path directory, Fault fault, long seed, long transfers, Consumer<String> tell) {
         try (AccountsCluster cluster = new AccountsCluster(directory, fault, tell)) {
             tell.accept(("opened " + String.join(" ", cluster.startAndRead())).strip());

@@ -130,7 +130,7 @@ class KubernetesTest {
         assertThat(fewest).as("members that ran at any time").isEqualTo(2);
     }
 
-    /** Runs the loop of the page. Answers whether it came to its end. */
+    /** Runs the loop of the page. Returns whether it came to its end. */
     private boolean update(Path programs) throws IOException {
         String page = Files.readString(PAGE);
         int from = page.indexOf("```sh\n", page.indexOf("### Update the members")) + 6;

@@ -46,7 +46,7 @@ record NodeOptions(Directive directive, SnapshotMetadata start, long applied, bo
                 .seed(Long.parseLong(id))
                 .electionTicks(ELECTION_TICKS)
                 .heartbeatTicks(HEARTBEAT_TICKS)
-                .maxMessageBytes(CoreConfig.NO_LIMIT)
+                .maxAppendBytes(CoreConfig.NO_LIMIT)
                 .maxCommittedBytes(Ids.number(
                         directive.value("max-committed-size-per-ready").orElse("0")))
                 .maxInflightMessages(

@@ -16,7 +16,7 @@ public final class Addresses {
     private volatile List<String> all = List.of();
     private volatile int index;
 
-    /** What the group says, from now on. Answers whether that is news; what the peer told before counts no more. */
+    /** What the group says, from now on. Returns whether that is news; what the peer told before counts no more. */
     public boolean name(List<String> addresses) {
         List<String> now = addresses.stream().distinct().toList();
         if (now.isEmpty() || now.equals(named)) {

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 final class LentThread implements Executor {
 
     /** For how long the thread may run tasks before it reads its sockets. */
-    static final long MOST_WITHOUT_READING_NANOS = 1_000_000;
+    static final long MAX_WITHOUT_READING_NANOS = 1_000_000;
 
     private final EventLoop thread;
     private final LongSupplier nanoTime;
@@ -26,7 +26,7 @@ final class LentThread implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        if (nanoTime.getAsLong() - readNanos < MOST_WITHOUT_READING_NANOS || thread.isShuttingDown()) {
+        if (nanoTime.getAsLong() - readNanos < MAX_WITHOUT_READING_NANOS || thread.isShuttingDown()) {
             thread.execute(task);
         } else {
             afterReading(task);

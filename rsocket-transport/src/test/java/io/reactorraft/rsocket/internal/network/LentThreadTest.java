@@ -39,11 +39,11 @@ class LentThreadTest {
     void tasksWaitForTheSocketsOnceAMillisecond() {
         runOne();
         assertThat(waitedForReading).hasValue(0);
-        nanos.addAndGet(LentThread.MOST_WITHOUT_READING_NANOS);
+        nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
         runOne();
         runOne();
         assertThat(waitedForReading).hasValue(1);
-        nanos.addAndGet(LentThread.MOST_WITHOUT_READING_NANOS);
+        nanos.addAndGet(LentThread.MAX_WITHOUT_READING_NANOS);
         runOne();
         assertThat(waitedForReading).hasValue(2);
     }

@@ -15,7 +15,7 @@ import reactor.util.retry.Retry;
 public final class Candidate {
     private static final Logger LOG = LoggerFactory.getLogger(Candidate.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
     private final Flux<?> campaign;
     private final Scheduler timer;
@@ -25,7 +25,7 @@ public final class Candidate {
     public Candidate(String name, Flux<?> whileLeader, Scheduler timer) {
         this.timer = timer;
         this.campaign = whileLeader.retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_PAUSE)
-                .maxBackoff(LONGEST_PAUSE)
+                .maxBackoff(MAX_PAUSE)
                 .jitter(0)
                 .scheduler(timer)
                 .doBeforeRetry(retry -> warnOnce(name, retry)));

@@ -32,10 +32,10 @@ final class GroupSessions implements ClientSessions {
     static final int MAX_SHOWN = 100;
 
     /** A member that cannot catch up with the group for so long sends its waiting clients to other members. An election is shorter. */
-    static final Duration LONGEST_SILENCE = Duration.ofSeconds(5);
+    static final Duration MAX_SILENCE = Duration.ofSeconds(5);
 
     private static final String SILENCE =
-            "this member has not caught up with a leader for " + LONGEST_SILENCE.toSeconds() + " s";
+            "this member has not caught up with a leader for " + MAX_SILENCE.toSeconds() + " s";
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -95,7 +95,7 @@ final class GroupSessions implements ClientSessions {
                 .flatMap(look ->
                         group.read(Consistency.LINEARIZABLE, state -> true).onErrorComplete())
                 .repeat()
-                .timeout(LONGEST_SILENCE, silent, workers.owner())
+                .timeout(MAX_SILENCE, silent, workers.owner())
                 .share()
                 .then(Mono.<Answer>never())
                 // share() fails a subscriber that arrives while the last one leaves, so both happen on one thread.

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class ClientBytes {
 
-    private static final long MOST = 128L << 20;
+    private static final long MAX_BYTES = 128L << 20;
 
     /** Enough for some of the largest events, however small the heap is. */
     private static final long LEAST = 16L << 20;
@@ -26,7 +26,7 @@ public final class ClientBytes {
     /** An eighth of the heap, and 128 MiB at most. */
     public static ClientBytes ofProcess() {
         return new ClientBytes(
-                Math.min(MOST, Math.max(LEAST, Runtime.getRuntime().maxMemory() / HEAP_TO_CLIENTS)));
+                Math.min(MAX_BYTES, Math.max(LEAST, Runtime.getRuntime().maxMemory() / HEAP_TO_CLIENTS)));
     }
 
     public long limit() {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers a retry with what the first attempt came to. A result is remembered for a window of the log's time, never less,
  * and a full table refuses new keys. They are forgotten in the order in which they came, and no more than {@value
- * #MOST_FORGOTTEN} an entry: one whose key is ahead of the log's time keeps those behind it a little longer, and so does a
+ * #MAX_FORGOTTEN} an entry: one whose key is ahead of the log's time keeps those behind it a little longer, and so does a
  * pause, or a shorter window, that makes many too old at once.
  *
  * <p>Behind the window a key of its own time (UUID version 7) is told from a new one: it is older than the window, or no
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class IdempotencyTable {
 
     /** By one entry, which adds one at most: more than enough to keep up, too few to be felt. Replicas must agree on it. */
-    static final int MOST_FORGOTTEN = 100;
+    static final int MAX_FORGOTTEN = 100;
 
     private static final int REMEMBERED_DOMAIN = 4;
     private static final int FINGERPRINT_DOMAIN = 5;
@@ -61,7 +61,7 @@ final class IdempotencyTable {
 
     /** The log has come to {@code now} with one more entry: forgets of what is older than the window. */
     void forget(long now, long windowMillis) {
-        for (int forgotten = 0; forgotten < MOST_FORGOTTEN && isOldestOver(now, windowMillis); forgotten++) {
+        for (int forgotten = 0; forgotten < MAX_FORGOTTEN && isOldestOver(now, windowMillis); forgotten++) {
             Remembered oldest = results.removeOldest();
             hash -= hash(oldest);
             forgottenUntilMillis = Math.max(forgottenUntilMillis, oldest.getTimeMillis());

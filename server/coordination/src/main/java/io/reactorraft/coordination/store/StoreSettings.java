@@ -39,7 +39,7 @@ public final class StoreSettings {
     private static final int QUOTA_TO_REMEMBERED = 96;
 
     /** However large the quota is. */
-    private static final long MOST_REMEMBERED = 1L << 28;
+    private static final long MAX_REMEMBERED = 1L << 28;
 
     private StoreSettings() {}
 
@@ -99,6 +99,6 @@ public final class StoreSettings {
     }
 
     static long maxRemembered(Settings settings) {
-        return Math.min(MOST_REMEMBERED, settings.getQuotaBytes() / QUOTA_TO_REMEMBERED);
+        return Math.min(MAX_REMEMBERED, settings.getQuotaBytes() / QUOTA_TO_REMEMBERED);
     }
 }

@@ -106,7 +106,7 @@ final class Watcher {
         }
     }
 
-    /** Others wait for memory: ends this watch if it has not read its event for some sweeps. Answers whether it did. */
+    /** Others wait for memory: ends this watch if it has not read its event for some sweeps. Returns whether it did. */
     boolean sweepUnread(int maxSweeps) {
         if (unread.bytes() == 0 || ++sweepsSinceTold < maxSweeps) {
             return false;

@@ -71,7 +71,7 @@ class WaitingClientsTest {
             CompletableFuture<Answer> told = take();
             group.loseMajority();
 
-            group.pass(GroupSessions.LONGEST_SILENCE);
+            group.pass(GroupSessions.MAX_SILENCE);
 
             assertThat(failure(told))
                     .isInstanceOf(RaftException.OutcomeUnknown.class)

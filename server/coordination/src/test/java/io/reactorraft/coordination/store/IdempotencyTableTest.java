@@ -180,10 +180,10 @@ class IdempotencyTableTest {
                 Commands.set(SettingsChange.newBuilder().setQuotaBytes(1 << 20).build()));
         state.now += WINDOW + 1;
         assertThat(state.apply(once(timed(state.now), "a", "x")).getOutcome()).isEqualTo(Outcome.DONE);
-        assertThat(state.store.remembered()).isEqualTo(most + 500 - IdempotencyTable.MOST_FORGOTTEN + 1);
+        assertThat(state.store.remembered()).isEqualTo(most + 500 - IdempotencyTable.MAX_FORGOTTEN + 1);
         state = state.restored();
         state.put("a", "y");
-        assertThat(state.store.remembered()).isEqualTo(most + 500 - 2 * IdempotencyTable.MOST_FORGOTTEN + 1);
+        assertThat(state.store.remembered()).isEqualTo(most + 500 - 2 * IdempotencyTable.MAX_FORGOTTEN + 1);
     }
 
     @Test

@@ -85,7 +85,7 @@ final class ModelStore {
 
     void forget(long now) {
         Iterator<First> inOrder = remembered.values().iterator();
-        for (int n = 0; n < IdempotencyTable.MOST_FORGOTTEN && inOrder.hasNext(); n++) {
+        for (int n = 0; n < IdempotencyTable.MAX_FORGOTTEN && inOrder.hasNext(); n++) {
             First first = inOrder.next();
             if (first.time() >= now - window) {
                 return; // those behind it wait for it

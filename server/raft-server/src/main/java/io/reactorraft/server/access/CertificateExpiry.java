@@ -40,7 +40,7 @@ public final class CertificateExpiry {
                 .onErrorComplete(); // stopped before it began
     }
 
-    /** Reads the certificates, so it may block. Answers whether it warned. */
+    /** Reads the certificates, so it may block. Returns whether it warned. */
     boolean check(Instant now) {
         TlsFiles peers = files.peers();
         SecurityFiles.ClientTls clients = files.clients();

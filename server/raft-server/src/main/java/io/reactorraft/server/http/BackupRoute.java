@@ -3,8 +3,8 @@ package io.reactorraft.server.http;
 import io.reactorraft.Consistency;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
@@ -23,12 +23,12 @@ final class BackupRoute {
     /** At a time. Each keeps a whole old state alive, as slow as its client may be. */
     static final int MAX_BACKUPS = 2;
 
-    private final Readiness gate;
+    private final RequestGate gate;
     private final Duration patience;
     private final ServerMetrics metrics;
     private final AtomicInteger running = new AtomicInteger();
 
-    BackupRoute(Readiness gate, Duration patience, ServerMetrics metrics) {
+    BackupRoute(RequestGate gate, Duration patience, ServerMetrics metrics) {
         this.gate = gate;
         this.patience = patience;
         this.metrics = metrics;

@@ -25,7 +25,7 @@ import reactor.netty.http.server.HttpServerResponse;
  *
  * <p>The socket paces the source. The next event is asked for once the last one is with the system, so a client that
  * reads slowly holds one event of ours, and the source decides what it sees next. One that takes nothing for {@link
- * #PATIENCE} loses its connection.
+ * #TIMEOUT} loses its connection.
  *
  * @param text writes an event down, as {@link #event} does. Runs on the event loop of the connection, so that no client waits
  *     for the events of others
@@ -41,7 +41,7 @@ record EventStream<T>(Flux<T> events, Function<T, ByteString> text, Settings set
     record Settings(Duration keepAlive, Publisher<?> ending) {}
 
     /** Longer than some missed comments, and not for ever: each stream holds a file handle. */
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final ByteString OPENING = ByteString.copyFromUtf8("retry: 1000\n\n");
     private static final ByteString COMMENT = ByteString.copyFromUtf8(":\n\n");
@@ -110,6 +110,6 @@ record EventStream<T>(Flux<T> events, Function<T, ByteString> text, Settings set
         // As a part of HTTP: plain bytes would be taken for a whole body.
         return response.sendObject(new DefaultHttpContent(Unpooled.wrappedBuffer(frame.asReadOnlyByteBuffer())))
                 .then()
-                .timeout(PATIENCE);
+                .timeout(TIMEOUT);
     }
 }

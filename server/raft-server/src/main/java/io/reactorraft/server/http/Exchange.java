@@ -12,8 +12,8 @@ import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -160,7 +160,7 @@ final class Exchange {
     }
 
     /** The replica, for a request that takes no parameters; any in its query are refused. */
-    Replica pass(Readiness gate) {
+    Replica pass(RequestGate gate) {
         Replica replica = gate.pass();
         query().only(Set.of());
         return replica;

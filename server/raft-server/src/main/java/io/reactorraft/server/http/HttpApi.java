@@ -9,7 +9,7 @@ import io.reactorraft.server.access.Access;
 import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.api.ConnectionLimit;
-import io.reactorraft.server.api.Readiness;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.server.text.HostPort;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import reactor.netty.http.server.HttpServer;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The HTTP port of one member. Opened before its node recovers, closed after the node stopped; the {@link Readiness} says what
+ * The HTTP port of one member. Opened before its node recovers, closed after the node stopped; the {@link RequestGate} says what
  * may come in between.
  */
 public final class HttpApi {
@@ -61,7 +61,7 @@ public final class HttpApi {
 
     /** Opens the port with all of its routes; the error of an address that is taken says so. */
     public static Mono<HttpApi> open(
-            HttpSettings settings, Readiness gate, String version, ServerMetrics metrics, Access access) {
+            HttpSettings settings, RequestGate gate, String version, ServerMetrics metrics, Access access) {
         PortAccess door = access.door("http");
         // Whoever has to show a token is no web page that borrowed our address.
         HostCheck hosts = new HostCheck(settings.ownHosts(), !access.asksEverybody());
@@ -86,7 +86,7 @@ public final class HttpApi {
     }
 
     /** Opens a port with probes and metrics only. */
-    public static Mono<HttpApi> openMetrics(HttpSettings settings, Readiness gate, ServerMetrics metrics) {
+    public static Mono<HttpApi> openMetrics(HttpSettings settings, RequestGate gate, ServerMetrics metrics) {
         PortAccess door = new Access(SecurityFiles.NONE, metrics.security()).door("metrics");
         return open(settings, gate, door, opened -> {
             HostCheck anyHost = new HostCheck(Set.of(), false);
@@ -96,7 +96,7 @@ public final class HttpApi {
     }
 
     private static Mono<HttpApi> open(
-            HttpSettings settings, Readiness gate, PortAccess door, Function<Opened, Router> routing) {
+            HttpSettings settings, RequestGate gate, PortAccess door, Function<Opened, Router> routing) {
         return Mono.defer(() -> {
             int threads = Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors());
             Opened opened = new Opened(

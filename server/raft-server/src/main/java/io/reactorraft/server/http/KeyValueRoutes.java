@@ -16,8 +16,8 @@ import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.api.TransactionDocument;
 import java.time.Instant;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Single keys, transactions and compaction. Conditions travel in the command and are judged where it is applied. */
-record KeyValueRoutes(Readiness gate, PortAccess door) {
+record KeyValueRoutes(RequestGate gate, PortAccess door) {
 
     private static final String PREFIX = "/v1/kv/";
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";

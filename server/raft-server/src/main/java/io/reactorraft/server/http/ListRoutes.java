@@ -13,7 +13,7 @@ import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
-import io.reactorraft.server.api.Readiness;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.text.Durations;
 import java.util.Objects;
 import java.util.Set;
@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** The lists of sessions, locks and leaderships, a page at a time. Each page shows the state of its own moment. */
-record ListRoutes(Readiness gate) {
+record ListRoutes(RequestGate gate) {
 
     /** What an item with long names takes while its page is written, about. */
     private static final int ITEM_BYTES = 2 << 10;

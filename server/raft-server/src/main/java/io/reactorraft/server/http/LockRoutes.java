@@ -12,7 +12,7 @@ import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.LockNames;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
-import io.reactorraft.server.api.Readiness;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.text.Durations;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
  * {@code /v1/sessions}, {@code /v1/locks/{name}} and {@code /v1/leaderships/{name}}. A client that goes away while it waits keeps its
  * place until its session ends: it may only have lost its connection.
  */
-record LockRoutes(Readiness gate, PortAccess door) {
+record LockRoutes(RequestGate gate, PortAccess door) {
 
     /** The longest time that one request may wait for a lock. */
     static final Duration MAX_WAIT = Duration.ofHours(1);

@@ -6,8 +6,8 @@ import io.reactorraft.Membership;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
  * {@code /v1/members} and {@code /v1/leadership/transfer}: who belongs to the cluster, and who leads it. Any member may be
  * asked; whatever is asked may be asked again.
  */
-record MembersRoutes(Readiness gate) {
+record MembersRoutes(RequestGate gate) {
 
     private static final int MAX_BYTES = 64 << 10;
     private static final String ONE = "/v1/members/";

@@ -7,8 +7,8 @@ import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +20,7 @@ final class NodeRoutes {
 
     private NodeRoutes() {}
 
-    static List<Route> all(Readiness gate, String version, EventStream.Settings streams) {
+    static List<Route> all(RequestGate gate, String version, EventStream.Settings streams) {
         return List.of(
                 new Route("/v1/leadership", Map.of("GET", exchange -> leadership(gate, streams, exchange))),
                 new Route("/v1/status", Map.of("GET", exchange -> {
@@ -36,7 +36,7 @@ final class NodeRoutes {
     }
 
     /** As it changes, or once where JSON is asked for. */
-    private static Mono<? extends Reply> leadership(Readiness gate, EventStream.Settings streams, Exchange exchange) {
+    private static Mono<? extends Reply> leadership(RequestGate gate, EventStream.Settings streams, Exchange exchange) {
         exchange.query().only(Set.of());
         if (wantsJson(new Accept(exchange.header(HttpHeaderNames.ACCEPT)))) {
             return gate.pass()

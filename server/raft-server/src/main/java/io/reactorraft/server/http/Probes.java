@@ -2,8 +2,8 @@ package io.reactorraft.server.http;
 
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.spi.RaftSchedulers;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class Probes {
 
     private Probes() {}
 
-    static List<Route> of(Readiness gate, ServerMetrics metrics) {
+    static List<Route> of(RequestGate gate, ServerMetrics metrics) {
         List<Route> routes = new ArrayList<>(probe("/livez", () -> alive(gate)));
         routes.addAll(probe("/readyz", () -> ready(gate)));
         routes.add(new Route("/metrics", Map.of("GET", exchange -> scrape(exchange, metrics))).with(Route.Trait.PROBE));
@@ -71,7 +71,7 @@ final class Probes {
     }
 
     /** Red only where a restart may help: while the node runs, its loop must go round. */
-    private static Map<String, @Nullable String> alive(Readiness gate) {
+    private static Map<String, @Nullable String> alive(RequestGate gate) {
         Replica replica = gate.running();
         Duration silent =
                 replica == null ? Duration.ZERO : replica.node().status().age();
@@ -80,7 +80,7 @@ final class Probes {
     }
 
     /** Checks by name, each with what is wrong; null: nothing. */
-    private static Map<String, @Nullable String> ready(Readiness gate) {
+    private static Map<String, @Nullable String> ready(RequestGate gate) {
         Map<String, @Nullable String> checks = new LinkedHashMap<>();
         checks.put("log", gate.recovered() ? null : "is being recovered");
         checks.put("open", gate.closed());
@@ -88,7 +88,7 @@ final class Probes {
         return checks;
     }
 
-    private static @Nullable String leader(Readiness gate) {
+    private static @Nullable String leader(RequestGate gate) {
         Replica replica = gate.running();
         if (replica == null) {
             return "the node is not running";

@@ -6,8 +6,8 @@ import io.reactorraft.coordination.store.StoreView;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ final class RangeRoute {
 
     private RangeRoute() {}
 
-    static Route of(Readiness gate) {
+    static Route of(RequestGate gate) {
         return new Route("/v1/kv", Map.of("GET", exchange -> get(gate.pass(), exchange)));
     }
 

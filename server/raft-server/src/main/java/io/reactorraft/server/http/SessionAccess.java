@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
 record SessionAccess(PortAccess door, Exchange exchange, ClientSessions sessions, long session) {
 
     /** A look that only serves the log must not hold up a release. */
-    private static final Duration LONGEST_LOOK = Duration.ofMillis(500);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofMillis(500);
 
     Mono<Answer> heartbeat() {
         Mono<Answer> beat = Mono.defer(() -> sessions.heartbeat(session));
@@ -65,7 +65,10 @@ record SessionAccess(PortAccess door, Exchange exchange, ClientSessions sessions
     private Mono<Answer> admitted(Function<Optional<Session>, Mono<Answer>> change) {
         Mono<Session> here = sessions.session(session, Consistency.STALE);
         if (!isRestricted()) {
-            return here.timeout(LONGEST_LOOK).onErrorComplete().singleOptional().flatMap(change);
+            return here.timeout(LOOKUP_TIMEOUT)
+                    .onErrorComplete()
+                    .singleOptional()
+                    .flatMap(change);
         }
         return here.switchIfEmpty(sessions.session(session, Consistency.LINEARIZABLE)) // this member may lag
                 .flatMap(found -> isForeign(found)

@@ -5,15 +5,15 @@ import io.reactorraft.coordination.store.proto.SettingsChange;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.text.Durations;
 import io.reactorraft.server.text.Sizes;
 import java.util.Map;
 import reactor.core.publisher.Mono;
 
 /** {@code /v1/settings}: what all replicas depend on. A PUT sets those it names and leaves the others. */
-record SettingsRoute(Readiness gate) {
+record SettingsRoute(RequestGate gate) {
 
     private static final int MAX_BYTES = 16 << 10;
     private static final String LEASE_READS = "leaseReads";

@@ -7,8 +7,8 @@ import io.reactorraft.coordination.store.WatchEvent;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,14 +25,14 @@ final class WatchRoute {
 
     private static final String LAST_EVENT_ID = "Last-Event-ID";
 
-    private final Readiness gate;
+    private final RequestGate gate;
     private final EventStream.Settings streams;
     private final AtomicReference<@Nullable Written> latest = new AtomicReference<>();
 
     /** An event that many watchers are told of is written down once. */
     private record Written(WatchEvent.Changed changed, ByteString event) {}
 
-    WatchRoute(Readiness gate, EventStream.Settings streams) {
+    WatchRoute(RequestGate gate, EventStream.Settings streams) {
         this.gate = gate;
         this.streams = streams;
     }

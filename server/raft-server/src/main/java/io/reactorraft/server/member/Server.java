@@ -19,12 +19,12 @@ import io.reactorraft.server.access.CertificateExpiry;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.access.SecurityFiles.Waiver;
 import io.reactorraft.server.api.Operations;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.http.HttpApi;
 import io.reactorraft.server.http.HttpSettings;
 import io.reactorraft.server.metrics.ServerMetrics;
-import io.reactorraft.server.rsocket.RSocketFace;
+import io.reactorraft.server.rsocket.RSocketApi;
 import io.reactorraft.server.text.HostPort;
 import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.spi.StartRefusedException;
@@ -45,7 +45,7 @@ import reactor.util.retry.Retry;
 /**
  * One member of a cluster: a node, the store it replicates, and the HTTP port in front.
  *
- * <p>The HTTP port opens first and closes last, so that probes are answered throughout; the {@link Readiness} between the two
+ * <p>The HTTP port opens first and closes last, so that probes are answered throughout; the {@link RequestGate} between the two
  * lets requests in while the node runs. Started once, stopped once; safe on any thread.
  */
 public final class Server {
@@ -63,14 +63,14 @@ public final class Server {
     private final Scheduler background = Schedulers.newSingle("raft-watch", true);
 
     private final Disposable.Composite checks = Disposables.composite();
-    private final Readiness gate = new Readiness();
+    private final RequestGate gate = new RequestGate();
     private final Watches watches = new Watches(store, background, gate.clients());
     private final ServerMetrics metrics;
     private final Access access;
     private final Mono<Void> closePeers;
     private final AtomicReference<@Nullable HttpApi> http = new AtomicReference<>();
     private final AtomicReference<@Nullable HttpApi> metricsPort = new AtomicReference<>();
-    private final AtomicReference<@Nullable RSocketFace> rsocket = new AtomicReference<>();
+    private final AtomicReference<@Nullable RSocketApi> rsocket = new AtomicReference<>();
     private final AtomicReference<@Nullable RaftNode<Command, Result>> node = new AtomicReference<>();
 
     /** A server that is not yet started; {@code version} is what it tells its clients. */
@@ -178,14 +178,14 @@ public final class Server {
         if (listen == null) {
             return Mono.empty();
         }
-        return RSocketFace.open(listen, gate, version, config.timing().requestTimeout(), access.door("rsocket"))
+        return RSocketApi.open(listen, gate, version, config.timing().requestTimeout(), access.door("rsocket"))
                 .onErrorMap(error -> cannotListen("RSocket", "--rsocket-listen", listen, error))
                 .doOnNext(rsocket::set)
                 .then();
     }
 
     private RaftNode<Command, Result> create(HttpApi opened) {
-        RSocketFace face = rsocket.get();
+        RSocketApi face = rsocket.get();
         Map<String, String> tags = MemberTags.of(config, opened.address(), face == null ? null : face.address());
         try {
             return nodes.create(config, tags, store, locks, metrics.node());
@@ -242,7 +242,7 @@ public final class Server {
         return Mono.defer(() -> {
             gate.close("the server is stopping");
             HttpApi openedHttp = http.get();
-            RSocketFace openedRSocket = rsocket.get();
+            RSocketApi openedRSocket = rsocket.get();
             checks.dispose();
             if (openedHttp != null) {
                 openedHttp.endStreams();
@@ -253,7 +253,7 @@ public final class Server {
             return Mono.justOrEmpty(node.get())
                     .flatMap(RaftNode::stop)
                     .then(closePeers.onErrorComplete())
-                    .then(Mono.justOrEmpty(openedRSocket).flatMap(RSocketFace::close))
+                    .then(Mono.justOrEmpty(openedRSocket).flatMap(RSocketApi::close))
                     .then(Mono.justOrEmpty(openedHttp).flatMap(HttpApi::close))
                     .then(Mono.justOrEmpty(metricsPort.get()).flatMap(HttpApi::close))
                     .doFinally(signal -> {

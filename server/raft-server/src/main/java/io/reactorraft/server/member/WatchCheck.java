@@ -2,7 +2,7 @@ package io.reactorraft.server.member;
 
 import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.server.api.Problem;
-import io.reactorraft.server.api.Readiness;
+import io.reactorraft.server.api.RequestGate;
 import java.time.Duration;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -45,14 +45,14 @@ final class WatchCheck {
         if (looksInDoubt < 0 && watches.count() == 0) {
             return Mono.empty();
         }
-        if (LOOK.multipliedBy(++looksInDoubt).compareTo(Readiness.LONGEST_STALE_WATCH) >= 0) {
+        if (LOOK.multipliedBy(++looksInDoubt).compareTo(RequestGate.MAX_STALE_WATCH) >= 0) {
             watches.failAll(Problem.noLeader(
-                    "this member has not caught up with a leader for " + Readiness.LONGEST_STALE_WATCH.toSeconds()
+                    "this member has not caught up with a leader for " + RequestGate.MAX_STALE_WATCH.toSeconds()
                             + " s, so the watch is not current",
                     null));
         }
         // Reads overlap, so that a read which went to a lost leader does not hide the next leader.
-        return catchUp.timeout(Readiness.LONGEST_STALE_WATCH, scheduler)
+        return catchUp.timeout(RequestGate.MAX_STALE_WATCH, scheduler)
                 .publishOn(scheduler)
                 .doOnSuccess(index -> looksInDoubt = -1)
                 .onErrorComplete();

@@ -52,7 +52,7 @@ public final class ServerMetrics implements AutoCloseable {
         Duration.ofSeconds(10)
     };
 
-    private static final Duration LONGEST_COUNT = Duration.ofMillis(500);
+    private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
 
     /** The node records these alarms by itself. */
     private static final Set<Alarm.Kind> RECORDED =
@@ -162,7 +162,7 @@ public final class ServerMetrics implements AutoCloseable {
     public Mono<Void> count() {
         return Mono.fromSupplier(bound::get)
                 .flatMap(replica -> replica.sessions().lists().count())
-                .timeout(LONGEST_COUNT)
+                .timeout(COUNT_TIMEOUT)
                 .onErrorComplete()
                 .then();
     }

@@ -41,7 +41,7 @@ import reactor.netty.Connection;
  * The connection of a client, which knows how much waits for it, and for the rest of its requests: RSocket puts frames into a queue without a bound, and a
  * client may ask for all there is and then read nothing. Streams wait for {@link #room}; answers cannot, so a client for
  * which {@link #MAX_BACKLOG_BYTES} wait is cut off, or far less if clients have taken all memory that is there for them. So is one that
- * takes nothing of what waits, does not send the rest of a request, or does not say who it is, for {@link #PATIENCE} to twice as long.
+ * takes nothing of what waits, does not send the rest of a request, or does not say who it is, for {@link #TIMEOUT} to twice as long.
  *
  * <p><b>Threads.</b> Any; {@link #room} signals on the connection's event loop, or at once.
  */
@@ -54,7 +54,7 @@ final class ClientConnection implements DuplexConnection {
     static final long BUSY_BYTES = 256 << 10;
 
     /** How long a client may take nothing of what waits for it, or leave a request incomplete. It is looked at as often. */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** RSocket looks at a connection as often as its client says in SETUP, which must not become a burden. */
     static final int MIN_KEEPALIVE_MILLIS = 100;

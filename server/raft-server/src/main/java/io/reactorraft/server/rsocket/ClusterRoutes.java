@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.reactorraft.Leadership;
 import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Documents;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -24,11 +24,11 @@ final class ClusterRoutes {
     private final StreamLimit streams = new StreamLimit(
             MAX_LEADERSHIP_STREAMS,
             "this connection has " + MAX_LEADERSHIP_STREAMS + " streams of leadership open: cancel some first");
-    private final Readiness gate;
+    private final RequestGate gate;
     private final String version;
     private final Routes.Client client;
 
-    ClusterRoutes(Readiness gate, String version, Routes.Client client) {
+    ClusterRoutes(RequestGate gate, String version, Routes.Client client) {
         this.gate = gate;
         this.version = version;
         this.client = client;

@@ -15,8 +15,8 @@ import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.api.RulesInForce;
 import io.reactorraft.server.text.SettingText;
 import java.time.Duration;
@@ -33,7 +33,7 @@ import reactor.core.publisher.Mono;
  *
  * @param streams is shared by all connections
  */
-record CoordinationRoutes(Readiness gate, Duration timeout, Routes.Client client, StreamLimit streams) {
+record CoordinationRoutes(RequestGate gate, Duration timeout, Routes.Client client, StreamLimit streams) {
 
     /** Streams of these routes on one member. A client has one for its session, and a few for each job or leadership. */
     static final int MAX_STREAMS = 50_000;

@@ -17,8 +17,8 @@ import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.NumberedWrites;
 import io.reactorraft.server.api.Operations;
 import io.reactorraft.server.api.Problem;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.api.TransactionDocument;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The routes of the key-value store, for one connection. */
-record KeyRoutes(Readiness gate, Duration timeout, Routes.Client client) {
+record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
 
     /** A page of a range has at most so many bytes of keys and values, or one entry. */
     static final long MAX_PAGE_BYTES = 256 << 10;

@@ -5,7 +5,7 @@ import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Problems;
-import io.reactorraft.server.api.Readiness;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.rsocket.MetadataFormat.Metadata;
 import io.reactorraft.server.text.SettingText;
 import io.reactorraft.server.trace.TraceParent;
@@ -38,7 +38,13 @@ final class Routes implements RSocket {
     record Client(ClientConnection connection, DataFormat data, MetadataFormat metadata, ClientAccess access) {}
 
     /** All streams end when {@code ending} completes. */
-    Routes(Readiness gate, String version, Duration timeout, Publisher<?> ending, StreamLimit streams, Client client) {
+    Routes(
+            RequestGate gate,
+            String version,
+            Duration timeout,
+            Publisher<?> ending,
+            StreamLimit streams,
+            Client client) {
         this.ending = ending;
         this.client = client;
         add(new ClusterRoutes(gate, version, client).routes());

@@ -78,7 +78,7 @@ final class UnfinishedRequests {
         return bytes.bytes();
     }
 
-    /** A whole frame goes to RSocket. Answers whether it is a fragment that others follow, which RSocket keeps. */
+    /** A whole frame goes to RSocket. Returns whether it is a fragment that others follow, which RSocket keeps. */
     boolean taken(ByteBuf frame) {
         bytes.add(-frame.readableBytes() - LENGTH_BYTES);
         partSeen = false;

@@ -17,13 +17,13 @@ public final class Durations {
     private static final Duration SHORTEST = Duration.ofMillis(1);
 
     /** No setting of ours is longer. */
-    private static final Duration LONGEST = Duration.ofHours(24);
+    private static final Duration MAX_DURATION = Duration.ofHours(24);
 
     private Durations() {}
 
     /** Reads a duration. Any other text is an {@link IllegalArgumentException}, which shows it and says what to write. */
     public static Duration parse(String text) {
-        return parse(text, SHORTEST, LONGEST, "1ms and 24h");
+        return parse(text, SHORTEST, MAX_DURATION, "1ms and 24h");
     }
 
     /** As {@link #parse(String)}, for the time to live of a key. */

@@ -15,8 +15,8 @@ import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.server.access.Access;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.api.ConnectionLimit;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.server.text.HostPort;
@@ -43,7 +43,7 @@ final class HttpFixture implements AutoCloseable {
     final Scheduler watchThread = Schedulers.newSingle("test-watch", true);
     final Watches watches;
     final ServerMetrics metrics = new ServerMetrics("1.2.3", "test");
-    final Readiness gate;
+    final RequestGate gate;
     final Access access;
     final HttpApi api;
 
@@ -52,7 +52,7 @@ final class HttpFixture implements AutoCloseable {
     }
 
     HttpFixture(Duration requestTimeout, HttpSettings.Limits limits) {
-        this(requestTimeout, limits, new Readiness());
+        this(requestTimeout, limits, new RequestGate());
     }
 
     /** With room for so many connections. */
@@ -65,20 +65,20 @@ final class HttpFixture implements AutoCloseable {
         this(SOON, HttpSettings.Limits.DEFAULTS, gate(100, clients));
     }
 
-    private static Readiness gate(int connections, ClientBytes clients) {
-        return new Readiness(new ConnectionLimit(connections, "all places are taken"), clients);
+    private static RequestGate gate(int connections, ClientBytes clients) {
+        return new RequestGate(new ConnectionLimit(connections, "all places are taken"), clients);
     }
 
     /** Behind these files. */
     HttpFixture(SecurityFiles security) {
-        this(SOON, HttpSettings.Limits.DEFAULTS, new Readiness(), security);
+        this(SOON, HttpSettings.Limits.DEFAULTS, new RequestGate(), security);
     }
 
-    private HttpFixture(Duration requestTimeout, HttpSettings.Limits limits, Readiness gate) {
+    private HttpFixture(Duration requestTimeout, HttpSettings.Limits limits, RequestGate gate) {
         this(requestTimeout, limits, gate, SecurityFiles.NONE);
     }
 
-    private HttpFixture(Duration requestTimeout, HttpSettings.Limits limits, Readiness gate, SecurityFiles security) {
+    private HttpFixture(Duration requestTimeout, HttpSettings.Limits limits, RequestGate gate, SecurityFiles security) {
         access = new Access(security, metrics.security(), Duration.ofMillis(100));
         access.ready().block(SOON);
         this.gate = gate;

@@ -43,8 +43,8 @@ import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.Watches;
 import io.reactorraft.server.access.Access;
 import io.reactorraft.server.access.SecurityFiles;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.server.text.HostPort;
@@ -92,11 +92,11 @@ class CoordinationRoutesTest {
     private final FakeNode node = new FakeNode(store);
     private final ClientSessions sessions = node.clientSessions();
     private final Scheduler watchThread = Schedulers.newSingle("test-watch", true);
-    private final Readiness gate = new Readiness();
+    private final RequestGate gate = new RequestGate();
     private final Watches watches = new Watches(store, watchThread, gate.clients());
     private final ServerMetrics metrics = new ServerMetrics("1.2.3", "test");
     private Access access;
-    private RSocketFace face;
+    private RSocketApi face;
     private RSocket client;
     private String token = "writes";
 
@@ -106,7 +106,7 @@ class CoordinationRoutesTest {
         access = new Access(new SecurityFiles(null, null, tokens, Set.of()), metrics.security());
         access.ready().block(SOON);
         face = requireNonNull(
-                RSocketFace.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.door("rsocket"), 2)
+                RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.door("rsocket"), 2)
                         .block(SOON));
         gate.open(new Replica(node, store, watches, sessions, "test"));
         client = requireNonNull(RSocketConnector.connectWith(TcpClientTransport.create(

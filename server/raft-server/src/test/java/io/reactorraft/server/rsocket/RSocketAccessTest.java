@@ -14,8 +14,8 @@ import io.reactorraft.server.access.Access;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.access.SecurityFiles.ClientTls;
 import io.reactorraft.server.access.TestAuthority;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.server.text.HostPort;
@@ -60,12 +60,12 @@ class RSocketAccessTest {
 
     private final KeyValueStore store = new KeyValueStore();
     private final Scheduler watchThread = Schedulers.newSingle("test-watch", true);
-    private final Readiness gate = new Readiness();
+    private final RequestGate gate = new RequestGate();
     private final Watches watches = new Watches(store, watchThread, gate.clients());
     private final ServerMetrics metrics = new ServerMetrics("1.2.3", "test");
     private TestAuthority ours;
     private Access access;
-    private RSocketFace face;
+    private RSocketApi face;
 
     @BeforeEach
     void open() throws Exception {
@@ -75,9 +75,8 @@ class RSocketAccessTest {
         access = new Access(
                 new SecurityFiles(null, certificate, tokens, Set.of()), metrics.security(), Duration.ofMillis(100));
         access.ready().block(SOON);
-        face = requireNonNull(
-                RSocketFace.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.door("rsocket"))
-                        .block(SOON));
+        face = requireNonNull(RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.door("rsocket"))
+                .block(SOON));
         FakeNode node = new FakeNode(store);
         gate.open(new Replica(node, store, watches, node.clientSessions(), "test"));
     }

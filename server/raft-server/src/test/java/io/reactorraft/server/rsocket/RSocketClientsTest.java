@@ -20,8 +20,8 @@ import io.reactorraft.server.access.PortAccess;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Json;
-import io.reactorraft.server.api.Readiness;
 import io.reactorraft.server.api.Replica;
+import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.member.FakeNode;
 import io.reactorraft.server.metrics.ServerMetrics;
 import io.reactorraft.server.text.HostPort;
@@ -76,13 +76,13 @@ class RSocketClientsTest {
     private final KeyValueStore store = new KeyValueStore();
     private final FakeNode node = new FakeNode(store);
     private final Scheduler watchThread = Schedulers.newSingle("test-watch", true);
-    private final Readiness gate =
-            new Readiness(new ConnectionLimit(1, "all places are taken"), ClientBytes.ofProcess());
+    private final RequestGate gate =
+            new RequestGate(new ConnectionLimit(1, "all places are taken"), ClientBytes.ofProcess());
     private final Watches watches = new Watches(store, watchThread, gate.clients());
     private final ServerMetrics metrics = new ServerMetrics("1.2.3", "test");
     private final PortAccess door = new Access(SecurityFiles.NONE, metrics.security()).door("rsocket");
-    private final RSocketFace face =
-            requireNonNull(RSocketFace.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, door)
+    private final RSocketApi face =
+            requireNonNull(RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, door)
                     .block(SOON));
 
     RSocketClientsTest() {

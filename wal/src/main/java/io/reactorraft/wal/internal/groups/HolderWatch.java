@@ -24,10 +24,10 @@ public final class HolderWatch {
     private static final Logger log = LoggerFactory.getLogger(HolderWatch.class);
 
     /** For how long a group may hold the log. */
-    public static final Duration PATIENCE = Duration.ofMinutes(1);
+    public static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** The same for a group without a node, if the log has grown by {@link #GROWN_SEGMENTS} meanwhile. */
-    public static final Duration PATIENCE_WHILE_GROWING = Duration.ofSeconds(10);
+    public static final Duration TIMEOUT_WHILE_GROWING = Duration.ofSeconds(10);
 
     public static final int GROWN_SEGMENTS = 4;
 
@@ -111,7 +111,7 @@ public final class HolderWatch {
 
     private boolean isToBeNamed(Since since, long keptBytes, long now) {
         boolean grows = !since.hasNode && keptBytes - since.keptBytes >= GROWN_SEGMENTS * segmentBytes;
-        Duration patience = grows ? PATIENCE_WHILE_GROWING : PATIENCE;
+        Duration patience = grows ? TIMEOUT_WHILE_GROWING : TIMEOUT;
         return keptBytes >= segmentBytes && now - since.nanos >= patience.toNanos();
     }
 }

@@ -4,12 +4,12 @@ import java.time.Duration;
 
 /**
  * How many bytes of writes may be under way. A heartbeat follows them in the connection, so the window holds what the servers answer within
- * {@link #LONGEST_DELAY}. One thread at a time.
+ * {@link #MAX_DELAY}. One thread at a time.
  */
 final class UploadWindow {
 
     static final long MIN_BYTES = 128 << 10;
-    static final Duration LONGEST_DELAY = Duration.ofMillis(250);
+    static final Duration MAX_DELAY = Duration.ofMillis(250);
 
     private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(1);
 
@@ -31,7 +31,7 @@ final class UploadWindow {
 
     /** A write has ended while others waited for room. */
     void measure(int written, long beganNanos, long nowNanos) {
-        long change = nowNanos - beganNanos <= LONGEST_DELAY.toNanos() ? written : -written;
+        long change = nowNanos - beganNanos <= MAX_DELAY.toNanos() ? written : -written;
         bytes = Math.max(MIN_BYTES, Math.min(maxBytes, bytes(nowNanos) + change));
         measuredNanos = nowNanos;
     }

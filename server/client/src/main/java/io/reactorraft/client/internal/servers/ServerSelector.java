@@ -34,7 +34,7 @@ public final class ServerSelector {
     public static final Duration GREETING_TIMEOUT = Duration.ofSeconds(10);
 
     /** The pause between two rounds grows with each round, up to so many staggers. */
-    private static final int LONGEST_PAUSE = 5;
+    private static final int MAX_PAUSE = 5;
 
     private final Network network;
     private final Scheduler loop;
@@ -78,7 +78,7 @@ public final class ServerSelector {
     void anyOf(Supplier<List<ServerAddress>> addresses) {
         rounds.update(Flux.defer(() -> round(addresses.get(), null, connection -> Mono.empty()))
                 .repeatWhen(ends -> ends.index()
-                        .concatMap(end -> Mono.delay(STAGGER.multipliedBy(Math.min(end.getT1(), LONGEST_PAUSE)), loop)))
+                        .concatMap(end -> Mono.delay(STAGGER.multipliedBy(Math.min(end.getT1(), MAX_PAUSE)), loop)))
                 .subscribe());
     }
 
@@ -90,7 +90,7 @@ public final class ServerSelector {
         Disposable running = rounds.get();
         if (running == null || running.isDisposed()) {
             rounds.update(round(addresses, replaced, test)
-                    .then(Mono.delay(STAGGER.multipliedBy(LONGEST_PAUSE), loop))
+                    .then(Mono.delay(STAGGER.multipliedBy(MAX_PAUSE), loop))
                     .subscribe());
         }
     }

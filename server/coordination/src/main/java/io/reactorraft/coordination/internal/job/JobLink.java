@@ -40,7 +40,7 @@ final class JobLink {
             return result.hasJob();
         }
 
-        boolean hasThirdRules() {
+        boolean hasRulesV3() {
             return result.getJob().getThirdRules();
         }
 

@@ -40,7 +40,7 @@ final class JobPlan {
      * @param now as {@link JobClock#dueMillis}
      * @param untouchedSince as {@link JobPast#untouchedSince}
      */
-    record Moment(long now, boolean hasThirdRules, OptionalLong untouchedSince) {}
+    record Moment(long now, boolean hasRulesV3, OptionalLong untouchedSince) {}
 
     /**
      * Makes a job that the group does not know.
@@ -52,9 +52,7 @@ final class JobPlan {
     JobCommand.Builder create(long from, long since, @Nullable StoredJob earlier) {
         long first =
                 interval == null ? after(from) : from + interval.initialDelay().toMillis();
-        if (earlier != null
-                && hasSchedule(earlier)
-                && earlier.getSeen() <= from + JobMemory.LONGEST_SETBACK.toMillis()) {
+        if (earlier != null && hasSchedule(earlier) && earlier.getSeen() <= from + JobMemory.MAX_SETBACK.toMillis()) {
             first = earlier.getNext() == NEVER ? after(from) : earlier.getNext();
         }
         return JobCommand.newBuilder().setDefine(define(first).setSince(since));
@@ -97,13 +95,13 @@ final class JobPlan {
             return command.setDefine(
                     define(Math.max(latestNext(known, now), Math.max(known.getSettled() + 1, known.getSince()))));
         }
-        if (isAhead(known, now) && moment.hasThirdRules) {
+        if (isAhead(known, now) && moment.hasRulesV3) {
             return command.setRewind(JobDefine.newBuilder().setNext(latestNext(known, now)));
         }
-        if (isHeldUp(known, now) && moment.hasThirdRules) {
+        if (isHeldUp(known, now) && moment.hasRulesV3) {
             return command.setRewind(JobDefine.newBuilder().setNext(known.getNext()));
         }
-        if (moment.hasThirdRules && awaitsRetry(known, now)) {
+        if (moment.hasRulesV3 && awaitsRetry(known, now)) {
             return retryTime(known, now) > now ? null : command.setBegin(begin(JobBegin.Cause.RETRY));
         }
         if (repeatsUnknownRun(known, moment)) {
@@ -120,7 +118,7 @@ final class JobPlan {
         if (known.getPaused()) {
             return NEVER;
         }
-        if (moment.hasThirdRules && awaitsRetry(known, moment.now)) {
+        if (moment.hasRulesV3 && awaitsRetry(known, moment.now)) {
             return retryTime(known, moment.now);
         }
         return known.getNext() > moment.now ? known.getNext() : known.getSince();

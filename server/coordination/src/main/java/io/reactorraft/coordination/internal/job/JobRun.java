@@ -5,8 +5,8 @@ import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.JobEvent;
 import io.reactorraft.coordination.JobTurn;
 import io.reactorraft.coordination.internal.rules.Limits;
-import io.reactorraft.coordination.internal.session.LockClaim;
 import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.session.LockRequest;
 import io.reactorraft.coordination.internal.session.LockedWork;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.JobCommand;
@@ -122,7 +122,7 @@ final class JobRun {
     }
 
     private LockedWork<Object> askForLock() {
-        LockClaim claim = lock.ask();
+        LockRequest claim = lock.ask();
         // After a pause of the process, the owner's thread may not have noticed the loss yet.
         // Or that thread finds a confirmed heartbeat, and keeps the session. So the run must end by itself.
         return new LockedWork<>(

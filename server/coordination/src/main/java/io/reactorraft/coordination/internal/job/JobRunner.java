@@ -217,12 +217,11 @@ final class JobRunner {
     private void act(StoredJob known, Reply reply) {
         JobClock clock = reply.clock();
         OptionalLong untouched = past.untouchedSince(clock.logMillis());
-        Supplier<JobPlan.Moment> moments =
-                () -> new JobPlan.Moment(clock.dueMillis(), reply.hasThirdRules(), untouched);
+        Supplier<JobPlan.Moment> moments = () -> new JobPlan.Moment(clock.dueMillis(), reply.hasRulesV3(), untouched);
         JobPlan.Moment moment = moments.get();
         report(known, clock.logMillis());
-        boolean lacksRules = !reply.hasThirdRules() && plan.needsThirdRules(known, moment.now());
-        if (lacksRules || (!reply.hasThirdRules() && plan.hasRetries() && sinceRulesRequest == null)) {
+        boolean lacksRules = !reply.hasRulesV3() && plan.needsThirdRules(known, moment.now());
+        if (lacksRules || (!reply.hasRulesV3() && plan.hasRetries() && sinceRulesRequest == null)) {
             wantThirdRules(clock);
         }
         JobCommand.Builder command = plan.next(known, moment);

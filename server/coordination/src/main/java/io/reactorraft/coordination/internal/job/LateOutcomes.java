@@ -35,7 +35,7 @@ final class LateOutcomes {
     static final Duration HEAD_START = Duration.ofSeconds(3);
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(LateOutcomes.class);
 
     private final LockOwner owner;
@@ -97,7 +97,7 @@ final class LateOutcomes {
         if (refusals == REFUSALS_OF_A_WAITING_JOB) {
             kept.sent.tryEmitEmpty();
         }
-        long millis = Math.min(FIRST_PAUSE.toMillis() << (refusals - 1), LONGEST_PAUSE.toMillis());
+        long millis = Math.min(FIRST_PAUSE.toMillis() << (refusals - 1), MAX_PAUSE.toMillis());
         return send.delaySubscription(Duration.ofMillis(millis), workers.owner());
     }
 

@@ -1,8 +1,8 @@
 package io.reactorraft.coordination.internal.job;
 
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
-import io.reactorraft.coordination.internal.session.LockClaim;
 import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.session.LockRequest;
 import io.reactorraft.coordination.internal.session.LockedWork;
 import io.reactorraft.coordination.internal.state.JobMemory;
 import io.reactorraft.coordination.internal.threads.Workers;
@@ -27,8 +27,8 @@ record RunLock(String job, LockOwner owner, Workers workers) {
     /** The release closes the run, so an outcome that is on its way gets this lead. In time, the outcome needs no version 4 of the rules. */
     private static final Duration OUTCOME_LEAD = Duration.ofMillis(200);
 
-    LockClaim ask() {
-        return owner.claim(new LockClaim(Kind.LOCK, JobMemory.lockOf(job), AcquireTimeout.UNLIMITED, null));
+    LockRequest ask() {
+        return owner.claim(new LockRequest(Kind.LOCK, JobMemory.lockOf(job), AcquireTimeout.UNLIMITED, null));
     }
 
     /**
@@ -48,11 +48,11 @@ record RunLock(String job, LockOwner owner, Workers workers) {
         return over.asMono();
     }
 
-    private static Mono<LockClaim> lost(LockClaim claim) {
+    private static Mono<LockRequest> lost(LockRequest claim) {
         return claim.lost().thenReturn(claim);
     }
 
-    private Mono<Void> freed(LockClaim lost) {
+    private Mono<Void> freed(LockRequest lost) {
         Mono<Void> lockAgain = Mono.delay(CANCEL_TIME, workers.owner())
                 .then(Mono.using(this::ask, RunLock::lost, owner::release))
                 .flatMap(this::freed);

@@ -3,8 +3,8 @@ package io.reactorraft.coordination.internal.lock;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
-import io.reactorraft.coordination.internal.session.LockClaim;
 import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.session.LockRequest;
 import io.reactorraft.coordination.internal.session.LockedWork;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Kind;
@@ -40,17 +40,17 @@ public final class Leaderships {
 
     /** A claim, and how many runs of work share it. */
     private static final class Candidacy {
-        private final LockClaim claim;
+        private final LockRequest claim;
         private final Set<LockedWork<?>> subscribed = new HashSet<>();
         private int runs; // those that are subscribed, and those that are still ending
 
-        Candidacy(LockClaim claim) {
+        Candidacy(LockRequest claim) {
             this.claim = claim;
         }
 
         /** New work must not join a claim that is given up, or it would run beside the old work with the same fencing token. */
         boolean isOpen() {
-            return !subscribed.isEmpty() && claim.state() != LockClaim.State.OVER;
+            return !subscribed.isEmpty() && claim.state() != LockRequest.State.OVER;
         }
     }
 
@@ -82,7 +82,7 @@ public final class Leaderships {
 
     /** What this process has of the leadership now, as far as it can know. */
     Optional<Grant> current(String name) {
-        LockClaim claim = latest(name);
+        LockRequest claim = latest(name);
         return claim != null && owner.holds(claim) ? Optional.ofNullable(claim.grant()) : Optional.empty();
     }
 
@@ -94,7 +94,7 @@ public final class Leaderships {
 
     private synchronized List<Mono<Void>> ending(String name) {
         return candidacies.getOrDefault(name, new ArrayDeque<>()).stream()
-                .filter(each -> each.claim.state() == LockClaim.State.OVER)
+                .filter(each -> each.claim.state() == LockRequest.State.OVER)
                 .map(each -> each.claim.returned())
                 .toList();
     }
@@ -105,7 +105,7 @@ public final class Leaderships {
         return all != null && all.getLast().runs > 1;
     }
 
-    private synchronized @Nullable LockClaim latest(String name) {
+    private synchronized @Nullable LockRequest latest(String name) {
         Deque<Candidacy> all = candidacies.get(name);
         return all == null ? null : all.getLast().claim;
     }
@@ -114,7 +114,7 @@ public final class Leaderships {
             String name, Function<? super Grant, ? extends Publisher<? extends T>> source) {
         Deque<Candidacy> all = candidacies.computeIfAbsent(name, first -> new ArrayDeque<>(1));
         if (all.isEmpty() || !all.getLast().isOpen()) {
-            LockClaim claim = new LockClaim(Kind.LEADERSHIP, name, AcquireTimeout.UNLIMITED, null);
+            LockRequest claim = new LockRequest(Kind.LEADERSHIP, name, AcquireTimeout.UNLIMITED, null);
             logChanges(claim);
             all.add(new Candidacy(owner.claim(claim)));
         }
@@ -125,7 +125,7 @@ public final class Leaderships {
         return work;
     }
 
-    private void logChanges(LockClaim claim) {
+    private void logChanges(LockRequest claim) {
         claim.granted().onErrorComplete().subscribe(grant -> {
             LOG.info("{} has the leadership '{}', with the fencing token {}", owner.id(), claim.name(), grant.fence());
             claim.returned().subscribe(nothing -> {}, impossible -> {}, () -> {
@@ -143,7 +143,7 @@ public final class Leaderships {
         candidacies.getOrDefault(work.claim().name(), new ArrayDeque<>()).forEach(each -> each.subscribed.remove(work));
     }
 
-    private synchronized void leave(LockClaim claim) {
+    private synchronized void leave(LockRequest claim) {
         Deque<Candidacy> all = Objects.requireNonNull(candidacies.get(claim.name()));
         Candidacy left =
                 all.stream().filter(each -> each.claim == claim).findFirst().orElseThrow();

@@ -6,8 +6,8 @@ import io.reactorraft.coordination.FencedLock;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.backend.Backend;
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
-import io.reactorraft.coordination.internal.session.LockClaim;
 import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.session.LockRequest;
 import io.reactorraft.coordination.internal.session.LockedWork;
 import io.reactorraft.coordination.internal.state.Queries;
 import io.reactorraft.coordination.internal.threads.Workers;
@@ -82,13 +82,13 @@ public final class LocalLock implements FencedLock {
         return new HashSet<>(context.getOrDefault(Held.class, Set.of()));
     }
 
-    private LockClaim claim() {
+    private LockRequest claim() {
         return owner.claim(
-                new LockClaim(Kind.LOCK, name, Objects.requireNonNullElse(patience, AcquireTimeout.UNLIMITED), null));
+                new LockRequest(Kind.LOCK, name, Objects.requireNonNullElse(patience, AcquireTimeout.UNLIMITED), null));
     }
 
     private <T> Mono<T> run(LockedWork<T> work) {
-        LockClaim claim = work.claim();
+        LockRequest claim = work.claim();
         return claim.granted()
                 .onErrorResume(TimeoutException.class, late -> claim.isTaken() ? namingHolder(late) : Mono.error(late))
                 .flatMap(grant -> {

@@ -3,8 +3,8 @@ package io.reactorraft.coordination.internal.lock;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
-import io.reactorraft.coordination.internal.session.LockClaim;
 import io.reactorraft.coordination.internal.session.LockOwner;
+import io.reactorraft.coordination.internal.session.LockRequest;
 import io.reactorraft.coordination.proto.Kind;
 import java.util.Map;
 import java.util.Objects;
@@ -23,10 +23,10 @@ public final class ThreadHolds {
 
     /** Only its thread uses it. */
     private static final class Hold {
-        private final LockClaim claim;
+        private final LockRequest claim;
         private int count = 1;
 
-        Hold(LockClaim claim) {
+        Hold(LockRequest claim) {
             this.claim = claim;
         }
     }
@@ -49,7 +49,7 @@ public final class ThreadHolds {
             held.count++;
             return true;
         }
-        LockClaim claim = owner.claim(new LockClaim(Kind.LOCK, name, patience, Thread.currentThread()));
+        LockRequest claim = owner.claim(new LockRequest(Kind.LOCK, name, patience, Thread.currentThread()));
         boolean taken = false;
         try {
             CompletableFuture<Grant> granted = claim.granted().toFuture();
@@ -100,7 +100,7 @@ public final class ThreadHolds {
 
     /** As {@code FencedLock.fence}. */
     long fence(String name) {
-        LockClaim claim = hold(new Key(name, Thread.currentThread())).claim;
+        LockRequest claim = hold(new Key(name, Thread.currentThread())).claim;
         requireHeld(claim);
         return Objects.requireNonNull(claim.grant()).fence();
     }
@@ -131,7 +131,7 @@ public final class ThreadHolds {
         return held;
     }
 
-    private void requireHeld(LockClaim claim) {
+    private void requireHeld(LockRequest claim) {
         if (!owner.holds(claim)) {
             throw LockOwner.lostDuringWork(claim);
         }

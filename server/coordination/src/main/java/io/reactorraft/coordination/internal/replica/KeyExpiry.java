@@ -20,13 +20,13 @@ record KeyExpiry(Group group, Workers workers, LongSupplier firstDeadlineMillis,
     private static final Logger LOG = LoggerFactory.getLogger(KeyExpiry.class);
 
     /** No key lives for a shorter time, so each deadline is seen before it has passed. */
-    private static final Duration LONGEST_PAUSE = Transactions.MIN_TTL;
+    private static final Duration MAX_PAUSE = Transactions.MIN_TTL;
 
     /** Deadlines within this time share an entry. It is also the pause of a follower while a key is due, since it may soon lead. */
     private static final Duration SHORT_PAUSE = Duration.ofMillis(100);
 
     /** A follower proposes once a key is overdue by so much. The leader may run a program that has the state, but does not use it. */
-    private static final Duration FOLLOWER_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration FOLLOWER_DELAY = Duration.ofSeconds(15);
 
     /** Runs until it is cancelled. */
     Mono<Void> run() {
@@ -43,21 +43,21 @@ record KeyExpiry(Group group, Workers workers, LongSupplier firstDeadlineMillis,
     private Mono<Duration> look() {
         long deadline = firstDeadlineMillis.getAsLong();
         return deadline == KeyTable.NO_DEADLINE
-                ? Mono.just(LONGEST_PAUSE)
+                ? Mono.just(MAX_PAUSE)
                 : group.time().flatMap(now -> expireIfDue(deadline - now.toEpochMilli()));
     }
 
     private Mono<Duration> expireIfDue(long millisLeft) {
         if (millisLeft > 0) {
-            return Mono.just(Duration.ofMillis(
-                    Math.max(SHORT_PAUSE.toMillis(), Math.min(millisLeft, LONGEST_PAUSE.toMillis()))));
+            return Mono.just(
+                    Duration.ofMillis(Math.max(SHORT_PAUSE.toMillis(), Math.min(millisLeft, MAX_PAUSE.toMillis()))));
         }
-        if (!group.leads() && -millisLeft < FOLLOWER_PATIENCE.toMillis()) {
+        if (!group.leads() && -millisLeft < FOLLOWER_DELAY.toMillis()) {
             return Mono.just(SHORT_PAUSE);
         }
         return expire.map(deleted -> switch (deleted) {
             case Transactions.MAX_CHANGES -> Duration.ZERO;
-            case 0 -> LONGEST_PAUSE;
+            case 0 -> MAX_PAUSE;
             default -> SHORT_PAUSE;
         });
     }

@@ -28,7 +28,7 @@ final class SessionExpiry {
     private static final int LOOKS = 15;
 
     /** No session outlives so many times its time without a heartbeat. */
-    private static final int LONGEST_SILENCE = 2;
+    private static final int MAX_SILENCE = 2;
 
     private final Group group;
     private final Workers workers;
@@ -107,7 +107,7 @@ final class SessionExpiry {
         }
         long silent = now - seen.since;
         long time = TimeUnit.MILLISECONDS.toNanos(beat.sessionMillis);
-        if (silent >= LONGEST_SILENCE * time || (led && Math.min(silent, now - ledSince) >= time)) {
+        if (silent >= MAX_SILENCE * time || (led && Math.min(silent, now - ledSince) >= time)) {
             propose(ending, id, Commands.end(id, beat.number));
         } else if (led && silent - Math.max(noted, seen.proposed) >= time / 2) {
             seen.proposed = silent; // version 1 notes nothing, and is not asked at every look

@@ -37,7 +37,7 @@ public record AcquireTimeout(long nanos) {
     }
 
     /** Refuses the claim when its time is over. On the owner's thread. */
-    void enforce(LockClaim claim, Scheduler owner) {
+    void enforce(LockRequest claim, Scheduler owner) {
         if (!isUnlimited()) {
             over(claim, owner)
                     .takeUntilOther(claim.decided())
@@ -45,7 +45,7 @@ public record AcquireTimeout(long nanos) {
         }
     }
 
-    private Mono<Long> over(LockClaim claim, Scheduler owner) {
+    private Mono<Long> over(LockRequest claim, Scheduler owner) {
         Duration limit = isNone() ? LATEST_ANSWER : Duration.ofNanos(nanos);
         Mono<Long> over = Mono.delay(limit, owner);
         return limit.compareTo(FIRST_ANSWER) >= 0
@@ -53,14 +53,14 @@ public record AcquireTimeout(long nanos) {
                 : Mono.firstWithSignal(over.delayUntil(tick -> claim.taken()), Mono.delay(FIRST_ANSWER, owner));
     }
 
-    private static RaftException unanswered(LockClaim claim) {
+    private static RaftException unanswered(LockRequest claim) {
         return new RaftException.Overloaded(
                 "the group did not say within " + LATEST_ANSWER.toSeconds() + " s whether the lock '" + claim.name()
                         + "' is free",
                 Duration.ofSeconds(1));
     }
 
-    private TimeoutException late(LockClaim claim) {
+    private TimeoutException late(LockRequest claim) {
         String late = "the lock '" + claim.name() + "' was not acquired within " + Duration.ofNanos(nanos);
         if (claim.isTaken()) {
             return new TimeoutException(late);

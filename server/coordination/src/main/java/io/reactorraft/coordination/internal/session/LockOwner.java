@@ -50,8 +50,8 @@ public final class LockOwner implements SessionKeeper.Listener {
     private final int maxClaims;
     private final SessionKeeper keeper;
     private final CommandQueue commands;
-    private final Map<Long, LockClaim> claims = new LinkedHashMap<>(); // in the order in which they ask
-    private final Set<LockClaim> lostWork = new HashSet<>(); // lost, and not yet released by their callers
+    private final Map<Long, LockRequest> claims = new LinkedHashMap<>(); // in the order in which they ask
+    private final Set<LockRequest> lostWork = new HashSet<>(); // lost, and not yet released by their callers
     private final Disposable.Swap news = Disposables.swap();
     private long numbers;
     private boolean started;
@@ -94,9 +94,9 @@ public final class LockOwner implements SessionKeeper.Listener {
     public Mono<Void> leave() {
         return Mono.defer(() -> {
                     ending = true;
-                    List<LockClaim> all = List.copyOf(claims.values());
+                    List<LockRequest> all = List.copyOf(claims.values());
                     all.forEach(this::giveUp);
-                    return Mono.when(all.stream().map(LockClaim::returned).toList())
+                    return Mono.when(all.stream().map(LockRequest::returned).toList())
                             .then(Mono.defer(() -> keeper.leave(stopped())));
                 })
                 .subscribeOn(workers.owner());
@@ -122,7 +122,7 @@ public final class LockOwner implements SessionKeeper.Listener {
     }
 
     /** Its caller releases the claim then, unless the caller is a thread that has ended. */
-    private void giveUp(LockClaim claim) {
+    private void giveUp(LockRequest claim) {
         claim.refuse(stopped());
         Thread thread = claim.thread();
         if (thread == null) {
@@ -137,7 +137,7 @@ public final class LockOwner implements SessionKeeper.Listener {
         workers.owner().schedule(() -> {
             ending = true;
             keeper.leave(stopped());
-            for (LockClaim claim : List.copyOf(claims.values())) {
+            for (LockRequest claim : List.copyOf(claims.values())) {
                 claim.refuse(stopped());
                 forget(claim);
             }
@@ -154,7 +154,7 @@ public final class LockOwner implements SessionKeeper.Listener {
     }
 
     /** Asks for a name. Must be followed by {@link #release}. On any thread. */
-    public LockClaim claim(LockClaim claim) {
+    public LockRequest claim(LockRequest claim) {
         workers.owner().schedule(() -> begin(claim));
         return claim;
     }
@@ -164,19 +164,19 @@ public final class LockOwner implements SessionKeeper.Listener {
      *
      * @return completes where the application may be told; never fails
      */
-    public Mono<Void> release(LockClaim claim) {
+    public Mono<Void> release(LockRequest claim) {
         return releaseForThread(claim).publishOn(workers.signals());
     }
 
     /** As {@link #release}, but completes on the owner's thread. That is enough to wake a thread, and runs no code of the application. */
-    public Mono<Void> releaseForThread(LockClaim claim) {
+    public Mono<Void> releaseForThread(LockRequest claim) {
         workers.owner().schedule(() -> end(claim));
         return claim.released();
     }
 
     /** Whether this process has the name, as far as it can know. On any thread. */
-    public boolean holds(LockClaim claim) {
-        return claim.state() == LockClaim.State.HELD && keeper.isTrusted(claim.session());
+    public boolean holds(LockRequest claim) {
+        return claim.state() == LockRequest.State.HELD && keeper.isTrusted(claim.session());
     }
 
     /** Whether this process has lost a session, and has not had the next one for so long yet. On any thread. */
@@ -185,7 +185,7 @@ public final class LockOwner implements SessionKeeper.Listener {
     }
 
     /** For a lost claim: how long its session may still last, if an operator has freed this very lock. Never fails. On any thread. */
-    public Mono<Duration> graceIfFreed(LockClaim claim) {
+    public Mono<Duration> graceIfFreed(LockRequest claim) {
         Grant grant = claim.grant();
         if (grant == null || !keeper.wasTakenAway(claim.session())) {
             return Mono.empty();
@@ -198,7 +198,7 @@ public final class LockOwner implements SessionKeeper.Listener {
     }
 
     /** The error for work that has begun under a claim which this process no longer {@link #holds}. On any thread. */
-    public static RaftException lostDuringWork(LockClaim claim) {
+    public static RaftException lostDuringWork(LockRequest claim) {
         RaftException loss = Objects.requireNonNullElseGet(claim.loss(), SessionKeeper::outOfTouch);
         return new RaftException.OutcomeUnknown(
                 "the lock '" + claim.name() + "' was lost during the work, which may have taken effect in part: "
@@ -206,7 +206,7 @@ public final class LockOwner implements SessionKeeper.Listener {
                 loss);
     }
 
-    private void begin(LockClaim claim) {
+    private void begin(LockRequest claim) {
         if (ending) {
             claim.refuse(stopped());
         } else if (claims.size() >= maxClaims) {
@@ -224,12 +224,12 @@ public final class LockOwner implements SessionKeeper.Listener {
     }
 
     /** No session is opened before the node has caught up with a leader. A read fails with the reason why the node has not. */
-    private void explainWait(LockClaim claim) {
+    private void explainWait(LockRequest claim) {
         Mono<Throwable> obstacle = Mono.defer(() -> backend.ask(Queries.NOTHING, Consistency.LINEARIZABLE))
                 .then(Mono.<Throwable>empty())
                 .onErrorResume(Mono::just)
                 .publishOn(workers.owner())
-                .filter(why -> !started && claim.state() == LockClaim.State.ASKED);
+                .filter(why -> !started && claim.state() == LockRequest.State.ASKED);
         if (!claim.patience().isUnlimited()) {
             obstacle.subscribe(why -> hinder(claim, why));
         }
@@ -248,7 +248,7 @@ public final class LockOwner implements SessionKeeper.Listener {
     }
 
     /** The group could not be asked. A caller without patience is told so. Its work has not begun, so the outcome is known. */
-    private static void hinder(LockClaim claim, Throwable why) {
+    private static void hinder(LockRequest claim, Throwable why) {
         claim.noteObstacle(why);
         if (why instanceof RaftException.OutcomeUnknown && claim.ifFree()) {
             claim.refuse(new RaftException.NotLeader(
@@ -259,7 +259,7 @@ public final class LockOwner implements SessionKeeper.Listener {
         }
     }
 
-    private void ask(LockClaim claim) {
+    private void ask(LockRequest claim) {
         long session = keeper.session();
         claim.askIn(session);
         if (session != 0) {
@@ -270,7 +270,7 @@ public final class LockOwner implements SessionKeeper.Listener {
         }
     }
 
-    private void answered(LockClaim claim, long session, Result result) {
+    private void answered(LockRequest claim, long session, Result result) {
         if (!isOpen(claim, session)) {
             return;
         }
@@ -285,7 +285,7 @@ public final class LockOwner implements SessionKeeper.Listener {
         }
     }
 
-    private void failed(LockClaim claim, long session, Throwable error) {
+    private void failed(LockRequest claim, long session, Throwable error) {
         if (isOpen(claim, session)) {
             hinder(claim, error);
             // After Stopped, too: the state machines may have halted, and go on later.
@@ -297,12 +297,12 @@ public final class LockOwner implements SessionKeeper.Listener {
         }
     }
 
-    private static boolean isOpen(LockClaim claim, long session) {
-        return claim.state() == LockClaim.State.ASKED && claim.session() == session;
+    private static boolean isOpen(LockRequest claim, long session) {
+        return claim.state() == LockRequest.State.ASKED && claim.session() == session;
     }
 
-    private void grant(LockClaim claim, long fence) {
-        if (claim.state() != LockClaim.State.ASKED) {
+    private void grant(LockRequest claim, long fence) {
+        if (claim.state() != LockRequest.State.ASKED) {
             return;
         }
         if (keeper.isTrusted(claim.session())) {
@@ -312,7 +312,7 @@ public final class LockOwner implements SessionKeeper.Listener {
         }
     }
 
-    private void end(LockClaim claim) {
+    private void end(LockRequest claim) {
         lostWork.remove(claim);
         claim.end(); // first, since the end of the session may wait for this claim and makes its release needless
         if (claim.session() == 0 || claims.get(claim.number()) != claim) {
@@ -322,7 +322,7 @@ public final class LockOwner implements SessionKeeper.Listener {
         }
     }
 
-    private void tellReleased(LockClaim claim, long session) {
+    private void tellReleased(LockRequest claim, long session) {
         commands.send(claim.release(session), done -> forget(claim), error -> {
             claim.confirmRelease(); // nobody waits longer than for one try
             later(() -> {
@@ -333,7 +333,7 @@ public final class LockOwner implements SessionKeeper.Listener {
         });
     }
 
-    private void forget(LockClaim claim) {
+    private void forget(LockRequest claim) {
         claims.remove(claim.number(), claim);
         claim.confirmRelease();
     }
@@ -351,17 +351,17 @@ public final class LockOwner implements SessionKeeper.Listener {
         news.update(backend.news(session)
                 .retryWhen(workers.retry())
                 .subscribe(next -> workers.owner().schedule(() -> hear(session, next))));
-        List<LockClaim> all = List.copyOf(claims.values());
+        List<LockRequest> all = List.copyOf(claims.values());
         claims.clear();
-        for (LockClaim claim : all) {
-            if (claim.state() == LockClaim.State.ASKED) {
+        for (LockRequest claim : all) {
+            if (claim.state() == LockRequest.State.ASKED) {
                 add(claim);
                 ask(claim);
             }
         }
     }
 
-    private void add(LockClaim claim) {
+    private void add(LockRequest claim) {
         claim.count(++numbers);
         claims.put(claim.number(), claim);
     }
@@ -384,11 +384,11 @@ public final class LockOwner implements SessionKeeper.Listener {
         news.update(null);
         commands.clear();
         List<Mono<Void>> working = new ArrayList<>();
-        for (LockClaim claim : List.copyOf(claims.values())) {
-            if (claim.state() == LockClaim.State.ASKED) {
+        for (LockRequest claim : List.copyOf(claims.values())) {
+            if (claim.state() == LockRequest.State.ASKED) {
                 claim.askIn(0); // the next session asks again
             } else {
-                if (claim.state() == LockClaim.State.HELD) {
+                if (claim.state() == LockRequest.State.HELD) {
                     lostWork.add(claim);
                 }
                 claim.lose(why);
@@ -403,7 +403,7 @@ public final class LockOwner implements SessionKeeper.Listener {
         if (next.hasEnded()) {
             keeper.ended(session);
         } else if (next.hasGranted()) {
-            LockClaim claim = claims.get(next.getGranted().getRequest());
+            LockRequest claim = claims.get(next.getGranted().getRequest());
             if (claim != null && claim.session() == session) {
                 grant(claim, next.getGranted().getFence());
             }

@@ -21,7 +21,7 @@ public final class LockedWork<T> {
     /** Cancels on the calling thread. A {@code cancel()} that throws is logged, and counts as returned. */
     private static final Scheduler CANCELLING = Schedulers.fromExecutor(Runnable::run);
 
-    private final LockClaim claim;
+    private final LockRequest claim;
     private final Function<? super Grant, ? extends Publisher<? extends T>> source;
     private final Workers workers;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
@@ -35,23 +35,24 @@ public final class LockedWork<T> {
     }
 
     public LockedWork(
-            LockClaim claim, Function<? super Grant, ? extends Publisher<? extends T>> source, Workers workers) {
+            LockRequest claim, Function<? super Grant, ? extends Publisher<? extends T>> source, Workers workers) {
         this.claim = claim;
         this.source = source;
         this.workers = workers;
     }
 
-    public LockClaim claim() {
+    public LockRequest claim() {
         return claim;
     }
 
     /** Subscribes to the work where the application may take its time. Stays silent if the claim was lost meanwhile. */
     public Flux<T> begin(Grant grant) {
-        return Flux.defer(() -> claim.state() == LockClaim.State.HELD && phase.compareAndSet(Phase.WAITING, Phase.BEGUN)
-                        ? Flux.<T>from(subscriber -> subscribe(grant, subscriber))
-                                .cancelOn(CANCELLING)
-                                .doFinally(signal -> finishOne())
-                        : Flux.<T>never())
+        return Flux.defer(
+                        () -> claim.state() == LockRequest.State.HELD && phase.compareAndSet(Phase.WAITING, Phase.BEGUN)
+                                ? Flux.<T>from(subscriber -> subscribe(grant, subscriber))
+                                        .cancelOn(CANCELLING)
+                                        .doFinally(signal -> finishOne())
+                                : Flux.<T>never())
                 .subscribeOn(workers.signals());
     }
 

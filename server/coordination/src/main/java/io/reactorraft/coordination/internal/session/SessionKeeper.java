@@ -38,7 +38,7 @@ final class SessionKeeper {
     private static final int END_TRIES = 150;
 
     /** The stop waits no longer for a long session. */
-    private static final Duration LONGEST_END_PAUSE = Duration.ofMillis(100);
+    private static final Duration MAX_END_PAUSE = Duration.ofMillis(100);
 
     /** Tries to end one session that may be unanswered at a time. */
     private static final int MAX_ENDS_IN_FLIGHT = 8;
@@ -196,7 +196,7 @@ final class SessionKeeper {
     /** So that nobody has to wait until the session expires. A try that hangs with a leader that is gone does not hold up the next. */
     private void endSession(long id) {
         unsettled++;
-        Duration pause = Duration.ofNanos(Math.min(sessionNanos / END_TRIES, LONGEST_END_PAUSE.toNanos()));
+        Duration pause = Duration.ofNanos(Math.min(sessionNanos / END_TRIES, MAX_END_PAUSE.toNanos()));
         Flux.interval(pause, pause, workers.owner())
                 .onBackpressureDrop()
                 .startWith(0L)

@@ -39,7 +39,7 @@ public final class JobMemory {
     public static final int BEATS_BEFORE_EXPIRY = 100;
 
     /** If the log's time was further ahead, a job begins anew. Else it waits until the time has passed its claims again. */
-    public static final Duration LONGEST_SETBACK = Duration.ofDays(1);
+    public static final Duration MAX_SETBACK = Duration.ofDays(1);
 
     private final Host host;
     private final FreedLocks freed = new FreedLocks();
@@ -109,11 +109,11 @@ public final class JobMemory {
         requireText("the description of a schedule", command.getDefine().getSchedule(), Limits.MAX_JOB_TEXT);
         requireText("the error of a run", command.getFinish().getError(), Limits.MAX_JOB_TEXT);
         StoredJob before = jobs.get(id);
-        boolean hasThirdRules = rules.include(Rules.THIRD);
-        boolean isKnown = hasThirdRules || !JobRules.needsThirdRules(command);
+        boolean hasRulesV3 = rules.include(Rules.THIRD);
+        boolean isKnown = hasRulesV3 || !JobRules.needsThirdRules(command);
         boolean done =
                 isKnown && (before == null ? command.hasDefine() && create(command) : change(before, command, rules));
-        JobResult.Builder result = JobResult.newBuilder().setTime(host.millis()).setThirdRules(hasThirdRules);
+        JobResult.Builder result = JobResult.newBuilder().setTime(host.millis()).setThirdRules(hasRulesV3);
         StoredJob after = jobs.get(id);
         if (after != null) {
             result.setJob(after);
@@ -303,7 +303,7 @@ public final class JobMemory {
 
     /** Firings that were claimed too early have run, and must not run again. But a clock that was years ahead must not end a job. */
     void timeSetBack(long now) {
-        long limit = now + LONGEST_SETBACK.toMillis();
+        long limit = now + MAX_SETBACK.toMillis();
         since = since > limit ? now : since;
         for (StoredJob each : List.copyOf(jobs.values())) {
             StoredJob.Builder job = each.toBuilder().setSeen(Math.min(now, each.getSeen()));

@@ -11,7 +11,7 @@ import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Runs the subscribers of a client. One thread runs all tasks while it keeps up. If a task has waited for {@link #PATIENCE_MILLIS}, one more
+ * Runs the subscribers of a client. One thread runs all tasks while it keeps up. If a task has waited for {@link #TIMEOUT_MILLIS}, one more
  * thread begins. So a subscriber that blocks delays the others for a moment, and a burst of answers starts no crowd of threads. The client
  * bounds its requests and streams, and with them the tasks.
  */
@@ -20,7 +20,7 @@ public final class CallbackThreads implements Executor {
     /** So many subscribers may block before the next one has to wait. */
     public static final int MAX_THREADS = 1_000;
 
-    static final long PATIENCE_MILLIS = 5;
+    static final long TIMEOUT_MILLIS = 5;
 
     /** A subscriber that was slow stays slow, so further tasks do not wait for it again. */
     private static final Duration MEMORY = Duration.ofSeconds(1);
@@ -62,14 +62,14 @@ public final class CallbackThreads implements Executor {
 
     private void watch() {
         if (!tasks.isEmpty() && isWatched.compareAndSet(false, true)) {
-            timer.schedule(this::look, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(this::look, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     private void look() {
         Task first = tasks.peek();
         boolean isLate = first != null
-                && timer.now(TimeUnit.NANOSECONDS) - first.cameNanos >= TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+                && timer.now(TimeUnit.NANOSECONDS) - first.cameNanos >= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
         isWatched.set(false);
         watch();
         if (isLate && running.get() < MAX_THREADS) {

@@ -212,7 +212,7 @@ class JobMemoryTest {
     void aProcessThatOutlivesItsGroupKeepsTheNextFiringUnlessTheLostClockWasDaysAhead() {
         JobPlan plan = new JobPlan(Wiring.specOf(Job.of(ID, JobTest.every(Duration.ofMinutes(1)))));
         assertThat(isDone(plan.create(now, now, null).setId(ID))).isTrue();
-        long daysBefore = now - 2 * JobMemory.LONGEST_SETBACK.toMillis();
+        long daysBefore = now - 2 * JobMemory.MAX_SETBACK.toMillis();
 
         assertThat(plan.create(now - 30_000, now - 30_000 + JobMemory.CLOCK_ERROR_MILLIS, job())
                         .getDefine()

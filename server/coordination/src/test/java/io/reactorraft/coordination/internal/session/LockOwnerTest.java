@@ -50,9 +50,9 @@ class LockOwnerTest {
         LockOwner owner = new LockOwner(
                 new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME), workers, Duration.ofSeconds(15), 2);
         owner.start();
-        LockClaim first = owner.claim(new LockClaim(Kind.LOCK, "a", AcquireTimeout.UNLIMITED, null));
-        owner.claim(new LockClaim(Kind.LOCK, "b", AcquireTimeout.UNLIMITED, null));
-        LockClaim third = owner.claim(new LockClaim(Kind.LOCK, "c", AcquireTimeout.UNLIMITED, null));
+        LockRequest first = owner.claim(new LockRequest(Kind.LOCK, "a", AcquireTimeout.UNLIMITED, null));
+        owner.claim(new LockRequest(Kind.LOCK, "b", AcquireTimeout.UNLIMITED, null));
+        LockRequest third = owner.claim(new LockRequest(Kind.LOCK, "c", AcquireTimeout.UNLIMITED, null));
         threads.runUntil(1);
 
         StepVerifier.create(third.granted())
@@ -60,7 +60,7 @@ class LockOwnerTest {
                         .isInstanceOf(RaftException.Overloaded.class)
                         .hasMessageContaining("has or wants 2 locks"))
                 .verify();
-        assertThat(first.state()).isEqualTo(LockClaim.State.ASKED);
+        assertThat(first.state()).isEqualTo(LockRequest.State.ASKED);
     }
 
     @Test
@@ -72,7 +72,7 @@ class LockOwnerTest {
                 LockOwner.MAX_CLAIMS);
         owner.start();
         for (int i = 0; i < 2 * CommandQueue.MAX_IN_FLIGHT; i++) {
-            owner.claim(new LockClaim(Kind.LOCK, "lock " + i, AcquireTimeout.UNLIMITED, null));
+            owner.claim(new LockRequest(Kind.LOCK, "lock " + i, AcquireTimeout.UNLIMITED, null));
         }
         threads.runUntil(1);
 

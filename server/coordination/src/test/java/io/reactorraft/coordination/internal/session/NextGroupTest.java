@@ -76,8 +76,8 @@ class NextGroupTest {
     void aThreadThatHoldsALockGetsTheTimeOfASession() {
         LockOwner owner = new LockOwner(backend(), group.workers(), Limits.DEFAULT_SESSION_TIME, 1);
         owner.start();
-        LockClaim claim =
-                owner.claim(new LockClaim(Kind.LOCK, "stock", AcquireTimeout.UNLIMITED, new Thread(() -> {})));
+        LockRequest claim =
+                owner.claim(new LockRequest(Kind.LOCK, "stock", AcquireTimeout.UNLIMITED, new Thread(() -> {})));
         group.pass(MOMENT);
         assertThat(owner.holds(claim)).isTrue();
 

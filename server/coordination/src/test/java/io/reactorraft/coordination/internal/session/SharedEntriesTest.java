@@ -113,7 +113,7 @@ class SharedEntriesTest {
     }
 
     private static Command acquire(long session, long number, String name) {
-        LockClaim claim = new LockClaim(Kind.LOCK, name, AcquireTimeout.UNLIMITED, null);
+        LockRequest claim = new LockRequest(Kind.LOCK, name, AcquireTimeout.UNLIMITED, null);
         claim.count(number);
         return claim.acquire(session);
     }

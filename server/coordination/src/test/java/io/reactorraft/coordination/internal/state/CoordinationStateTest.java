@@ -9,7 +9,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
-import io.reactorraft.coordination.internal.session.LockClaim;
+import io.reactorraft.coordination.internal.session.LockRequest;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Put;
@@ -352,8 +352,9 @@ class CoordinationStateTest {
                 .build();
     }
 
-    private static LockClaim claim(long number, String name, boolean ifFree) {
-        LockClaim claim = new LockClaim(Kind.LOCK, name, ifFree ? AcquireTimeout.NONE : AcquireTimeout.UNLIMITED, null);
+    private static LockRequest claim(long number, String name, boolean ifFree) {
+        LockRequest claim =
+                new LockRequest(Kind.LOCK, name, ifFree ? AcquireTimeout.NONE : AcquireTimeout.UNLIMITED, null);
         claim.count(number);
         return claim;
     }

@@ -4,7 +4,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.session.AcquireTimeout;
-import io.reactorraft.coordination.internal.session.LockClaim;
+import io.reactorraft.coordination.internal.session.LockRequest;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Put;
@@ -47,7 +47,7 @@ class ReplicatedStateTest {
 
     private static Command command(RandomGenerator random) {
         long session = random.nextInt(4);
-        LockClaim claim = new LockClaim(
+        LockRequest claim = new LockRequest(
                 random.nextInt(4) == 0 ? Kind.LEADERSHIP : Kind.LOCK,
                 "name " + random.nextInt(4),
                 random.nextInt(4) == 0 ? AcquireTimeout.NONE : AcquireTimeout.UNLIMITED,

@@ -36,7 +36,7 @@ class CallbackThreadsTest {
         callbacks.execute(done::incrementAndGet);
         callbacks.execute(done::incrementAndGet);
 
-        time.advanceTimeBy(Duration.ofMillis(CallbackThreads.PATIENCE_MILLIS));
+        time.advanceTimeBy(Duration.ofMillis(CallbackThreads.TIMEOUT_MILLIS));
         assertThat(threads).hasSize(2);
         time.advanceTimeBy(Duration.ofMinutes(1));
         assertThat(threads).hasSize(CallbackThreads.MAX_THREADS);
@@ -46,7 +46,7 @@ class CallbackThreadsTest {
     void onlyTheFirstTaskWaitsForASlowSubscriber() {
         callbacks.execute(done::incrementAndGet);
         callbacks.execute(done::incrementAndGet);
-        time.advanceTimeBy(Duration.ofMillis(CallbackThreads.PATIENCE_MILLIS));
+        time.advanceTimeBy(Duration.ofMillis(CallbackThreads.TIMEOUT_MILLIS));
         threads.get(1).run();
 
         callbacks.execute(done::incrementAndGet);

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class Unfinished implements AutoCloseable {
 
     /** How long a signal waits for the command to stop writing into a folder. */
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     private final Path path;
     private final boolean existed;
@@ -68,7 +68,7 @@ public final class Unfinished implements AutoCloseable {
     private void interrupted() {
         stopping = true;
         try {
-            if (Files.isDirectory(path) && !closed.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (Files.isDirectory(path) && !closed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 return; // it still writes: half of a folder cannot be removed under its hands
             }
             remove();

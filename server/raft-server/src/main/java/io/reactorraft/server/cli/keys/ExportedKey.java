@@ -33,7 +33,7 @@ record ExportedKey(Key key, ByteString value, @Nullable Instant expiresAt, boole
     /** The clock that made a deadline may be ahead of this machine's. */
     private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
 
-    private static final int MOST_SHOWN = 60;
+    private static final int MAX_SHOWN = 60;
 
     /** Reads and checks a whole file, or standard input for {@code -}. */
     static List<ExportedKey> readAll(String file, Instant now) throws IOException {
@@ -55,7 +55,7 @@ record ExportedKey(Key key, ByteString value, @Nullable Instant expiresAt, boole
     private static ExportedKey read(JsonInput input, JsonNode entry, Instant now) {
         entry.fieldNames().forEachRemaining(name -> {
             if (!FIELDS.contains(name)) { // a misspelt deadline would make the key permanent
-                throw input.unexpected("has the unknown field '" + SettingText.excerpt(name, MOST_SHOWN) + "'");
+                throw input.unexpected("has the unknown field '" + SettingText.excerpt(name, MAX_SHOWN) + "'");
             }
         });
         try {
@@ -111,7 +111,7 @@ record ExportedKey(Key key, ByteString value, @Nullable Instant expiresAt, boole
 
     /** Also with a blank before the time, and without a colon in the offset, as {@code date} prints them. */
     private static Instant deadline(String text, Instant now) {
-        String shown = "'expiresAt' is '" + SettingText.excerpt(text, MOST_SHOWN) + "', ";
+        String shown = "'expiresAt' is '" + SettingText.excerpt(text, MAX_SHOWN) + "', ";
         Instant deadline;
         try {
             deadline = Instant.parse(text.replace(' ', 'T').replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2"));

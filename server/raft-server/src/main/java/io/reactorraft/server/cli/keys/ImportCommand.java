@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ImportCommand extends ClientCommand {
 
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_NAMED = 5;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The keys; - is standard input.")
     private String file = "";
@@ -63,11 +63,11 @@ public final class ImportCommand extends ClientCommand {
     private void tellLeftOut(List<Key> keys, String why) {
         if (!keys.isEmpty()) {
             String named = keys.stream()
-                    .limit(MOST_NAMED)
+                    .limit(MAX_NAMED)
                     .map(key -> "'" + SettingText.shown(key.toString()) + "'")
                     .collect(Collectors.joining(", "));
             tell("left out " + Steps.keys(keys.size()) + " " + why + ": " + named
-                    + (keys.size() > MOST_NAMED ? " and " + (keys.size() - MOST_NAMED) + " more" : ""));
+                    + (keys.size() > MAX_NAMED ? " and " + (keys.size() - MAX_NAMED) + " more" : ""));
         }
     }
 }

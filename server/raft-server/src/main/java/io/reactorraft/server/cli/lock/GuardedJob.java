@@ -30,7 +30,7 @@ final class GuardedJob {
     /** So many ticks after the command's exit, the user is told what keeps the lock. */
     private static final int TICKS_UNTIL_NOTICE = 200;
 
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_NAMED = 5;
     private static final Set<String> STOPS = Set.of("TERM", "INT", "HUP");
 
     private final Job job;
@@ -143,7 +143,7 @@ final class GuardedJob {
 
     private String running() {
         List<String> all = job.running();
-        int named = Math.min(all.size(), MOST_NAMED);
+        int named = Math.min(all.size(), MAX_NAMED);
         return "its processes " + String.join(", ", all.subList(0, named))
                 + (all.size() > named ? " and " + (all.size() - named) + " more" : "");
     }

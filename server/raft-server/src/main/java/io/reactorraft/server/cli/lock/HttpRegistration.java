@@ -54,7 +54,7 @@ final class HttpRegistration implements AutoCloseable {
             put();
         } catch (RequestFailedException failed) {
             boolean refused = failed.exitCode() == ExitCode.REFUSED && !LockSession.isEnd(failed);
-            throw HttpLockClaim.notRun(refused ? ExitCode.LOCK_REFUSED : ExitCode.NOT_APPLIED, failed.getMessage());
+            throw HttpLockRequest.notRun(refused ? ExitCode.LOCK_REFUSED : ExitCode.NOT_APPLIED, failed.getMessage());
         }
         begun = true;
         keeper.setDaemon(true);
@@ -116,7 +116,7 @@ final class HttpRegistration implements AutoCloseable {
             return;
         }
         try {
-            last.end(begun && last.distrust() == null ? timeout : HttpLockClaim.LAST_WORD);
+            last.end(begun && last.distrust() == null ? timeout : HttpLockRequest.LAST_WORD);
         } catch (RequestFailedException failed) {
             if (begun && !LockSession.isEnd(failed)) {
                 notices.accept("the removal of " + shown() + " was not confirmed: " + failed.getMessage()

@@ -1,5 +1,5 @@
 /**
- * The commands that take and list locks. {@code HttpLockClaim} waits and releases, {@code LockSession} sends heartbeats, and
+ * The commands that take and list locks. {@code HttpLockRequest} waits and releases, {@code LockSession} sends heartbeats, and
  * {@code GuardedJob} ends the job when trust ends. {@code register} uses the same sessions and jobs for a key.
  */
 @NullMarked

@@ -53,7 +53,7 @@ public final class Endpoints {
     /** Beyond what the last refusal took, the next one may take this. */
     private static final Duration MARGIN = Duration.ofMillis(100);
 
-    private static final int MOST_DOUBLINGS = 10;
+    private static final int MAX_DOUBLINGS = 10;
 
     /** The client's own timeout comes first: it tells whether anything was sent. */
     private static final Duration GRACE = Duration.ofMillis(500);
@@ -331,7 +331,7 @@ public final class Endpoints {
     /** What a member may take that has nothing to do: a slow one, or one far away, gets twice the time in each round. */
     private Duration signOfLife(int round, Duration left) {
         Duration first = shorter(timeout.dividedBy(members.size()), CONNECT);
-        return shorter(first.multipliedBy(1L << Math.min(round, MOST_DOUBLINGS)), part(left));
+        return shorter(first.multipliedBy(1L << Math.min(round, MAX_DOUBLINGS)), part(left));
     }
 
     /** What one member may take of the time that is left while there are others: half of it, unless that is too little. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class ResumedStream {
 
     /** Something comes every 15 s, if only a comment: from whom nothing does has lost its power, or its network. */
-    static final Duration PATIENCE = Duration.ofSeconds(40);
+    static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     /** What servers ask for, {@code retry: 1000}: one that is stopping would be asked without end. */
     static final Duration PAUSE = Duration.ofSeconds(1);
@@ -35,7 +35,7 @@ public final class ResumedStream {
 
     /** {@code readerHasGone}: whether nobody will see the events; asked about once a second. */
     public ResumedStream(Endpoints endpoints, BooleanSupplier readerHasGone) {
-        this(endpoints, readerHasGone, PATIENCE, PAUSE);
+        this(endpoints, readerHasGone, TIMEOUT, PAUSE);
     }
 
     ResumedStream(Endpoints endpoints, BooleanSupplier readerHasGone, Duration patience, Duration pause) {
@@ -69,7 +69,7 @@ public final class ResumedStream {
         }
     }
 
-    /** Answers whether more is wanted than this stream had. */
+    /** Returns whether more is wanted than this stream had. */
     private static boolean read(EventLines events, Reader reader) throws IOException {
         EventLines.Event event = next(events);
         while (event != null && reader.read(event)) {

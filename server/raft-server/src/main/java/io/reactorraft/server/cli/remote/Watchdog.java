@@ -23,7 +23,7 @@ public final class Watchdog extends FilterInputStream {
     /** Looks a timeout. */
     private static final int LOOKS = 4;
 
-    private static final long LONGEST_PAUSE_MILLIS = 1_000;
+    private static final long MAX_PAUSE_MILLIS = 1_000;
 
     private final Duration patience;
     private final Timer looks = new Timer("raft-stalled-stream", true);
@@ -43,8 +43,8 @@ public final class Watchdog extends FilterInputStream {
         this.patience = patience;
         this.nanoTime = nanoTime;
         this.isUnwanted = isUnwanted;
-        long pause = Math.min(
-                LONGEST_PAUSE_MILLIS, Math.max(1, patience.dividedBy(LOOKS).toMillis()));
+        long pause =
+                Math.min(MAX_PAUSE_MILLIS, Math.max(1, patience.dividedBy(LOOKS).toMillis()));
         looks.schedule(
                 new TimerTask() {
                     @Override

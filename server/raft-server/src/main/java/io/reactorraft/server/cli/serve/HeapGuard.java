@@ -20,7 +20,7 @@ final class HeapGuard {
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     /** For so long the collector has to take nearly all the time. */
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final double NEARLY_ALL = 0.9;
 
@@ -82,7 +82,7 @@ final class HeapGuard {
         busyNanos = isBusy && readings.heapInUse() >= NEARLY_ALL ? busyNanos + passed : 0;
         lastNanos = nanos;
         lastPausesMillis = pausesMillis;
-        return busyNanos >= PATIENCE.toNanos();
+        return busyNanos >= TIMEOUT.toNanos();
     }
 
     private static void end(byte[] lastWords) {

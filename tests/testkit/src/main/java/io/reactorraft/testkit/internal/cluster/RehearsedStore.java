@@ -26,7 +26,7 @@ final class RehearsedStore<C, R> extends ForwardingMachine<C, R> {
         return call(() -> store.open(directory.path()));
     }
 
-    /** Closes the store and opens it again. Answers whether it has the note of the last commit. */
+    /** Closes the store and opens it again. Returns whether it has the note of the last commit. */
     boolean reopen() {
         close();
         return open().equals(Optional.of(note()));

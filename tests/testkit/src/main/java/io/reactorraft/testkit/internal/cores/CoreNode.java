@@ -118,7 +118,7 @@ public final class CoreNode implements Transport.Receiver {
         return CoreConfig.builder(id)
                 .electionTicks(CoreWatch.ELECTION_TICKS)
                 .tickNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS))
-                .maxMessageBytes(dice.permille(200) ? 0 : dice.below(4_000))
+                .maxAppendBytes(dice.permille(200) ? 0 : dice.below(4_000))
                 .maxCommittedBytes(dice.below(2_000))
                 .maxUncommittedBytes(dice.permille(300) ? dice.between(100, 4_000) : 0)
                 .maxInflightMessages((int) dice.between(1, 8))

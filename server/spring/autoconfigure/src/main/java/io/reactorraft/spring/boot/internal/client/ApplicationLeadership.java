@@ -41,7 +41,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
     /** A subscriber that blocks must not keep the leadership from other instances for ever. */
-    private static final Duration LONGEST_CANCEL = Duration.ofSeconds(5);
+    private static final Duration MAX_CANCEL = Duration.ofSeconds(5);
 
     /** An instance hears of its own grant at about the time at which the servers show it. */
     private static final Duration OWN_GRANT = Duration.ofSeconds(1);
@@ -188,7 +188,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
                 })
                 .subscribeOn(thread)
                 .cache() // the change is shown also after the time limit
-                .timeout(LONGEST_CANCEL, Mono.empty())
+                .timeout(MAX_CANCEL, Mono.empty())
                 .onErrorComplete(RejectedExecutionException.class)
                 .toFuture()
                 .join();

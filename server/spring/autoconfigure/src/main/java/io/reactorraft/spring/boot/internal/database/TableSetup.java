@@ -17,7 +17,7 @@ import reactor.util.retry.Retry;
 /** Makes and checks the table. If the database gives no answer, the start goes on, and this tries again. Thread-safe. */
 final class TableSetup {
     /** The first connection of a process also loads the driver. */
-    static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(10);
+    static final Duration MAX_ATTEMPT = Duration.ofSeconds(10);
 
     static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -66,8 +66,8 @@ final class TableSetup {
                 })
                 .onErrorMap(UnsupportedOperationException.class, TableSetup::unsupported)
                 .timeout(
-                        LONGEST_ATTEMPT,
-                        Mono.error(() -> new TimeoutException("no answer in " + LONGEST_ATTEMPT.toSeconds() + " s")));
+                        MAX_ATTEMPT,
+                        Mono.error(() -> new TimeoutException("no answer in " + MAX_ATTEMPT.toSeconds() + " s")));
     }
 
     private void goOnAfter(Throwable failed) {

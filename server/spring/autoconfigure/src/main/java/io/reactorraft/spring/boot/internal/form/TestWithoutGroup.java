@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
  */
 public final class TestWithoutGroup {
     private static final String NAME = "raftTestWithoutGroup";
-    private static final Duration LONGEST_LOOK_UP = Duration.ofSeconds(2);
+    private static final Duration MAX_LOOK_UP = Duration.ofSeconds(2);
 
     /** A test with one of these properties has chosen its group. */
     private static final List<String> CHOICES = List.of("reactor-raft.standalone", "reactor-raft.id");
@@ -79,7 +79,7 @@ public final class TestWithoutGroup {
         return Mono.fromCallable(() -> isAnyLocal(InetAddress.getAllByName(name)))
                 .onErrorReturn(IOException.class, false)
                 .subscribeOn(RaftSchedulers.blocking())
-                .timeout(LONGEST_LOOK_UP, Mono.empty())
+                .timeout(MAX_LOOK_UP, Mono.empty())
                 .blockOptional()
                 .orElse(false);
     }

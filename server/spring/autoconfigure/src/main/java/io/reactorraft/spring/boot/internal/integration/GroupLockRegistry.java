@@ -16,7 +16,7 @@ public final class GroupLockRegistry implements LockRegistry {
     /** Keeps these locks apart from those that the application takes itself. */
     private static final String PREFIX = "spring-integration:";
 
-    private static final int LONGEST_KEY = 256;
+    private static final int MAX_KEY_LENGTH = 256;
 
     private final ObjectProvider<Coordination> coordination;
 
@@ -46,7 +46,7 @@ public final class GroupLockRegistry implements LockRegistry {
 
     /** Two long keys may share a lock. Then they wait for each other, and nothing else happens. */
     private static String shortened(String key) {
-        return key.length() <= LONGEST_KEY
+        return key.length() <= MAX_KEY_LENGTH
                 ? key
                 : UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).toString();
     }

@@ -20,7 +20,7 @@ import reactor.util.retry.Retry;
 public final class RunningJobs {
     private static final Logger LOG = LoggerFactory.getLogger(RunningJobs.class);
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
     private final @Nullable Coordination coordination;
     private final List<JobListener> listeners;
@@ -85,6 +85,6 @@ public final class RunningJobs {
                 "This instance cannot schedule the job '{}', and tries again: {}",
                 job.id(),
                 retry.failure().toString());
-        return Mono.delay(retry.totalRetries() == 0 ? FIRST_PAUSE : LONGEST_PAUSE);
+        return Mono.delay(retry.totalRetries() == 0 ? FIRST_PAUSE : MAX_PAUSE);
     }
 }

@@ -17,7 +17,7 @@ import reactor.util.context.ContextView;
  */
 public final class LeaderCalls {
     static final Duration BEFORE_FIRST_HOLD = Duration.ofSeconds(2);
-    static final Duration LONGEST_HOLD = Duration.ofSeconds(20);
+    static final Duration MAX_HOLD = Duration.ofSeconds(20);
     static final Duration BETWEEN_HOLDS = Duration.ofMinutes(2);
     private static final Duration LOOK = Duration.ofMillis(50);
 
@@ -215,7 +215,7 @@ public final class LeaderCalls {
     /** Never completes. A hold that cannot lead to a moment without calls would only delay the runs. */
     private Mono<Void> holdNowAndThen(BooleanSupplier mayHelp) {
         Mono<Long> hold =
-                Mono.using(holds::incrementAndGet, count -> Mono.delay(LONGEST_HOLD), count -> holds.decrementAndGet());
+                Mono.using(holds::incrementAndGet, count -> Mono.delay(MAX_HOLD), count -> holds.decrementAndGet());
         return Mono.defer(() -> mayHelp.getAsBoolean() ? hold : Mono.empty())
                 .then(Mono.delay(BETWEEN_HOLDS))
                 .repeat()

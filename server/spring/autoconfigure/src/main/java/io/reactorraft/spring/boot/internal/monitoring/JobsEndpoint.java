@@ -28,7 +28,7 @@ public final class JobsEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(JobsEndpoint.class);
 
     /** The group's requests give up earlier. */
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final Duration MAX_DURATION = Duration.ofMinutes(5);
 
     private final Supplier<CoordinationAdmin> admin;
     private final boolean hasMemory;
@@ -98,6 +98,6 @@ public final class JobsEndpoint {
 
     private static WebEndpointResponse<Map<String, Object>> answer(
             Mono<WebEndpointResponse<Map<String, Object>>> request) {
-        return EndpointAnswers.await(request, LONGEST);
+        return EndpointAnswers.await(request, MAX_DURATION);
     }
 }

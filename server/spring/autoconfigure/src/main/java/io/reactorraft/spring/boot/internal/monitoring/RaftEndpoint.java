@@ -44,7 +44,7 @@ public final class RaftEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(RaftEndpoint.class);
 
     /** The node itself gives up earlier. */
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final Duration MAX_DURATION = Duration.ofMinutes(5);
 
     private final RaftNode<?, ?> node;
     private final EndpointAccess access;
@@ -213,6 +213,6 @@ public final class RaftEndpoint {
     }
 
     private static WebEndpointResponse<Map<String, Object>> answer(Supplier<Mono<Map<String, Object>>> request) {
-        return EndpointAnswers.await(Mono.defer(request).map(WebEndpointResponse::new), LONGEST);
+        return EndpointAnswers.await(Mono.defer(request).map(WebEndpointResponse::new), MAX_DURATION);
     }
 }

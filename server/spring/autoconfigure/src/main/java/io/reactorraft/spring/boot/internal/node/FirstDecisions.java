@@ -11,7 +11,7 @@ import reactor.core.publisher.Mono;
  */
 public final class FirstDecisions {
     /** Leaderships with a name are decided in a moment, unless a member lacks the part that they need. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
     private final RaftNode<?, ?> node;
     private final Leaving leaving;
@@ -28,7 +28,7 @@ public final class FirstDecisions {
             hasWaited = true;
             leaving.guards()
                     .decided()
-                    .timeout(LONGEST_WAIT, Mono.empty())
+                    .timeout(MAX_WAIT, Mono.empty())
                     .onErrorComplete()
                     .block();
         }

@@ -41,7 +41,7 @@ public final class JobPlacement {
     private static final int LOOKS_BETWEEN_LISTS = 4;
 
     private static final Duration SILENT_WAIT = Duration.ofSeconds(30);
-    private static final Duration LONGEST_FAREWELL = Duration.ofMillis(500);
+    private static final Duration MAX_FAREWELL = Duration.ofMillis(500);
 
     /** A handover holds up calls and writes. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
@@ -72,7 +72,7 @@ public final class JobPlacement {
         guards.judgeSuccessorsBy(heir -> board.offers(latest, guards.offer()).canRunAll(heir, ""));
         guards.atClose(Mono.defer(() -> {
                     handover.dispose();
-                    return hasOffered ? board.withdraw().timeout(LONGEST_FAREWELL) : Mono.empty();
+                    return hasOffered ? board.withdraw().timeout(MAX_FAREWELL) : Mono.empty();
                 })
                 .onErrorComplete());
         Flux<Void> looks = Flux.interval(LOOK)

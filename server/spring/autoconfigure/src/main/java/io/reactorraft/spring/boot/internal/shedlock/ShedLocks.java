@@ -22,12 +22,12 @@ import reactor.util.retry.Retry;
 import reactor.util.retry.RetryBackoffSpec;
 
 /**
- * Takes and unlocks ShedLock's locks through handovers, outages and the shutdown. A take is repeated for {@link #PATIENCE}. An unlock is
+ * Takes and unlocks ShedLock's locks through handovers, outages and the shutdown. A take is repeated for {@link #TIMEOUT}. An unlock is
  * repeated until the group has committed it, or the lock has expired. Thread-safe; signals on Reactor's threads.
  */
 final class ShedLocks {
     /** How long a caller waits for the group. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** How often the entries of dead instances and earlier releases are removed. */
     static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
@@ -76,7 +76,7 @@ final class ShedLocks {
     Mono<Hold> take(String name, Instant until) {
         if (unlocks.size() >= MAX_UNLOCKS) {
             return Mono.error(new RaftException.Overloaded(
-                    "the group has yet to commit " + MAX_UNLOCKS + " unlocks of this instance", PATIENCE));
+                    "the group has yet to commit " + MAX_UNLOCKS + " unlocks of this instance", TIMEOUT));
         }
         Hold hold = holds.newHold(name);
         Instant began = ClockProvider.now();
@@ -121,30 +121,30 @@ final class ShedLocks {
         Retry retry = BACKOFF.filter(
                 error -> RaftException.retryable(error) || error instanceof RaftException.OutcomeUnknown);
         return first.then(attempt.doOnError(latest::set).retryWhen(retry))
-                .timeout(PATIENCE, Mono.error(() -> late(latest.get())));
+                .timeout(TIMEOUT, Mono.error(() -> late(latest.get())));
     }
 
     private static TimeoutException late(@Nullable Throwable latest) {
         TimeoutException late = new TimeoutException("the group did not commit the request within "
-                + PATIENCE.toSeconds() + " s" + (latest == null ? "" : ": " + latest.getMessage()));
+                + TIMEOUT.toSeconds() + " s" + (latest == null ? "" : ": " + latest.getMessage()));
         late.initCause(latest);
         return late;
     }
 
-    /** Begins at once. Answers whether the unlock was committed within {@link #PATIENCE}; if not, the unlock goes on. Never fails. */
+    /** Begins at once. Returns whether the unlock was committed within {@link #TIMEOUT}; if not, the unlock goes on. Never fails. */
     Mono<Boolean> unlock(Hold hold, Instant atLeastUntil) {
         ShedLockUnlock unlock = new ShedLockUnlock(hold.name(), hold.id(), atLeastUntil, hold.close(), false);
-        return unlocks.begin(unlock, hold::forget).timeout(PATIENCE, Mono.just(false));
+        return unlocks.begin(unlock, hold::forget).timeout(TIMEOUT, Mono.just(false));
     }
 
     /**
-     * For the shutdown: waits for the jobs that hold a lock, then for {@link #PATIENCE} for their unlocks. Afterwards nothing is repeated.
+     * For the shutdown: waits for the jobs that hold a lock, then for {@link #TIMEOUT} for their unlocks. Afterwards nothing is repeated.
      * The lock of a job that still runs is left alone, since nobody can end that job.
      */
     Mono<Void> drain(Duration limitForJobs) {
         return await(() -> holds.atWork().isEmpty(), limitForJobs)
                 .then(Mono.fromRunnable(this::warnOfJobs))
-                .then(await(() -> !holds.anyUnlocks() && unlocks.size() == 0, PATIENCE))
+                .then(await(() -> !holds.anyUnlocks() && unlocks.size() == 0, TIMEOUT))
                 .then(Mono.fromRunnable(ended::tryEmitEmpty));
     }
 

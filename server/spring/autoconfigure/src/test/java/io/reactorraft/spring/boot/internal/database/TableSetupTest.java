@@ -90,7 +90,7 @@ class TableSetupTest {
         TableSetup setup = new TableSetup(silent, DatabaseProperties.Initialization.ALWAYS, false, "");
         StepVerifier.withVirtualTime(setup::firstAttempt)
                 .expectSubscription()
-                .expectNoEvent(TableSetup.LONGEST_ATTEMPT)
+                .expectNoEvent(TableSetup.MAX_ATTEMPT)
                 .expectComplete()
                 .verify(Soon.LIMIT);
         setup.end();

@@ -25,7 +25,7 @@ class LeaderCallsTest {
                 .then(() -> takes(true, true))
                 .thenAwait(LeaderCalls.BEFORE_FIRST_HOLD)
                 .then(() -> takes(true, false))
-                .thenAwait(LeaderCalls.LONGEST_HOLD)
+                .thenAwait(LeaderCalls.MAX_HOLD)
                 .then(() -> takes(true, true))
                 .thenAwait(LeaderCalls.BETWEEN_HOLDS)
                 .then(() -> takes(true, false))

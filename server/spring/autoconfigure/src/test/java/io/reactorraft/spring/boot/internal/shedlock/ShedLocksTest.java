@@ -118,7 +118,7 @@ class ShedLocksTest {
     void anUnlockOutlastsAnOutageAndItsCaller() {
         Hold hold = take("job");
         map.setLeaderless(true);
-        assertThat(after(ShedLocks.PATIENCE, locks.unlock(hold, AT_ONCE))).isCompletedWithValue(false);
+        assertThat(after(ShedLocks.TIMEOUT, locks.unlock(hold, AT_ONCE))).isCompletedWithValue(false);
         time.advanceTimeBy(Duration.ofMinutes(5));
         map.setLeaderless(false);
         assertThat(after(MOMENT, locks.take("job", in(HOUR))))
@@ -130,7 +130,7 @@ class ShedLocksTest {
     @Test
     void aTakeWithoutALeaderFailsInTimeWithTheReason() {
         map.setLeaderless(true);
-        assertLate(after(ShedLocks.PATIENCE, locks.take("job", in(HOUR))), "within 10 s: no leader is known");
+        assertLate(after(ShedLocks.TIMEOUT, locks.take("job", in(HOUR))), "within 10 s: no leader is known");
         assertThat(after(Duration.ZERO, locks.drain(PHASE)))
                 .as("nothing is owed")
                 .isCompleted();
@@ -152,7 +152,7 @@ class ShedLocksTest {
         map.failNextWrite(fault);
         CompletableFuture<Hold> taken = locks.take("job", in(HOUR)).toFuture();
         map.setLeaderless(true);
-        time.advanceTimeBy(ShedLocks.PATIENCE);
+        time.advanceTimeBy(ShedLocks.TIMEOUT);
         assertLate(taken, "within 10 s");
         map.setLeaderless(false);
         time.advanceTimeBy(MOMENT);
@@ -179,7 +179,7 @@ class ShedLocksTest {
         CompletableFuture<Boolean> extended =
                 locks.extend(hold, in(HOUR.plus(HOUR))).toFuture();
         map.setLeaderless(true);
-        time.advanceTimeBy(ShedLocks.PATIENCE);
+        time.advanceTimeBy(ShedLocks.TIMEOUT);
         assertLate(extended, "no leader");
         map.setLeaderless(false);
         assertThat(locks.unlock(hold, AT_ONCE).toFuture()).isCompletedWithValue(true);
@@ -277,7 +277,7 @@ class ShedLocksTest {
         closing = true;
         map.setLeaderless(true);
         locks.unlock(before, AT_ONCE).subscribe();
-        assertThat(after(PHASE.plus(ShedLocks.PATIENCE), locks.drain(PHASE))).isCompleted();
+        assertThat(after(PHASE.plus(ShedLocks.TIMEOUT), locks.drain(PHASE))).isCompleted();
         assertThat(after(Duration.ZERO, locks.unlock(later, in(Duration.ofMinutes(5)))))
                 .isCompletedWithValue(false);
         Path torn = Files.createFile(dataDir.resolve(SavedUnlocks.FOLDER).resolve("torn"));

@@ -1,0 +1,83 @@
+package io.reactorraft.internal.discovery.list;
+
+import io.reactorraft.internal.discovery.Decision;
+import io.reactorraft.internal.discovery.Departure;
+import io.reactorraft.internal.discovery.GroupSource;
+import io.reactorraft.internal.discovery.Instance;
+import io.reactorraft.internal.discovery.InstanceState;
+import io.reactorraft.internal.discovery.Questions;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.proto.SearchNote;
+import java.util.List;
+import java.util.function.Supplier;
+import reactor.core.publisher.Mono;
+
+/** Finds the group by a list of all running instances. */
+public final class ListSource implements GroupSource {
+
+    private final Instance instance;
+    private final InstanceState instanceState;
+    private final String id;
+    private final Supplier<SearchNote> own;
+    private final BootstrapRule rule;
+    private final ListSearch search;
+
+    /** {@code settledNanos}: when the settle time is over. */
+    public ListSource(
+            Instance instance, InstanceState instanceState, String id, Supplier<SearchNote> own, long settledNanos) {
+        this.instance = instance;
+        this.instanceState = instanceState;
+        this.id = id;
+        this.own = own;
+        this.rule = new BootstrapRule(settledNanos, instance.settings().settle());
+        this.search = new ListSearch(instance, instanceState, id, rule, own);
+    }
+
+    @Override
+    public Mono<String> ownAddress(Runnable waits) {
+        Mono<String> address = Mono.fromSupplier(instanceState.listing()::address);
+        Mono<String> lookedUp = instanceState
+                .listing()
+                .lookUp()
+                .doOnNext(list -> instanceState.readiness().cannotTell())
+                .then(address)
+                .switchIfEmpty(Mono.fromRunnable(() -> {
+                    instanceState.reports().lookedUp(id);
+                    instanceState
+                            .reports()
+                            .waits(id, "It waits until the list names an address of this machine.", List.of(), true);
+                    waits.run();
+                }));
+        return address.switchIfEmpty(instance.untilEmitted(lookedUp, ListSearch.PAUSE));
+    }
+
+    /** The rank may change until the list has settled. */
+    @Override
+    public boolean hasSettled() {
+        return instanceState.listing().hasSettled() && rule.hasSettled(instance.nanoTime());
+    }
+
+    @Override
+    public Mono<Decision> search(Questions questions) {
+        return search.run(questions);
+    }
+
+    @Override
+    public boolean hasDecided() {
+        return search.hasDecided();
+    }
+
+    @Override
+    public void asked(SearchNote self, SearchNote asker) {
+        rule.asked(self, asker);
+        search.askedBy(asker);
+        if (!self.getHasLeader()) {
+            instanceState.waivers().hear(asker);
+        }
+    }
+
+    @Override
+    public Mono<Departure> watch(LocalNode<?, ?> member, Questions questions) {
+        return new ListWatch(instance, instanceState, member, own).run(questions);
+    }
+}

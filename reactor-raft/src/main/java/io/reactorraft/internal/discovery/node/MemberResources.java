@@ -1,0 +1,101 @@
+package io.reactorraft.internal.discovery.node;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.internal.context.MemberProtos;
+import io.reactorraft.internal.context.NodeServices;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.discovery.Instance;
+import io.reactorraft.spi.Transport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+
+/**
+ * The data directory, the log and the port of one membership. None of them is ever used again, or an old majority could return beside a
+ * later group.
+ *
+ * <p><b>Threads.</b> The control queue.
+ */
+final class MemberResources {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberResources.class);
+
+    private final Instance instance;
+    private final String id;
+    private final String address;
+    private final NodeServices services;
+    private final Mono<Path> created;
+    private final Mono<Void> closed = Mono.defer(this::closeOnce).cache();
+    private volatile @Nullable Path directory;
+    private volatile io.reactorraft.proto.@Nullable Member self;
+
+    MemberResources(Instance instance, String id, String address) {
+        this.instance = instance;
+        this.id = id;
+        this.address = address;
+        this.services = instance.services().ofMember(id);
+        this.created = instance.services().workspace().create(id).cache();
+    }
+
+    /** Completes on the control queue. The member's node opens all of it a second time, as groups do that share their stores. */
+    Mono<Void> open(ByteString bootId) {
+        services.log().measure(services.metrics());
+        services.transport().measure(services.metrics());
+        services.transport().acceptServiceNames(instance.settings().serviceNames());
+        return created.doOnNext(made -> directory = made)
+                .flatMap(made -> open(settings(List.of()), bootId))
+                .publishOn(instance.control())
+                .then();
+    }
+
+    private Mono<String> open(NodeSettings settings, ByteString bootId) {
+        return services.transport()
+                .probe(settings.listen())
+                .then(Mono.defer(() -> services.log().open(settings.dataDir(), settings.clusterId(), id)))
+                .delayUntil(owner -> services.snapshots().open(settings.dataDir(), owner, services.log()))
+                .map(owner -> MemberProtos.toProto(settings.self()).toBuilder()
+                        .setDataId(owner.dataId())
+                        .build())
+                .doOnNext(member -> self = member)
+                .map(member ->
+                        new Transport.Identity(settings.clusterId(), Transport.Identity.NO_GENERATION, member, bootId))
+                .flatMap(identity -> services.transport().start(identity, settings.listen()));
+    }
+
+    NodeServices services() {
+        return services;
+    }
+
+    /** This member, with the id of its data directory. After {@link #open}. */
+    io.reactorraft.proto.Member self() {
+        return Objects.requireNonNull(self);
+    }
+
+    /** After {@link #open}. */
+    NodeSettings settings(List<String> seeds) {
+        return instance.settings().ofMember(id, address, Objects.requireNonNull(directory), seeds);
+    }
+
+    /** Closes everything and removes the directory, once. A step that hangs is left behind. Never fails. */
+    Mono<Void> close() {
+        return closed;
+    }
+
+    private Mono<Void> closeOnce() {
+        Mono<Void> removed = created.onErrorComplete()
+                .flatMap(made -> instance.services().workspace().remove(id))
+                .doOnError(error -> LOG.warn(
+                        "{} cannot remove its temporary directory {}: {}",
+                        instance.logPrefix(id),
+                        directory,
+                        error.toString()));
+        return instance.briefly(Mono.defer(services.transport()::close))
+                .then(instance.briefly(Mono.defer(services.snapshots()::close)))
+                .then(instance.briefly(Mono.defer(services.log()::close)))
+                .then(instance.briefly(removed));
+    }
+}

@@ -1,0 +1,259 @@
+package io.reactorraft.internal.discovery.node;
+
+import io.reactorraft.Applied;
+import io.reactorraft.Committed;
+import io.reactorraft.Consistency;
+import io.reactorraft.Ending;
+import io.reactorraft.Leadership;
+import io.reactorraft.Membership;
+import io.reactorraft.RaftNode;
+import io.reactorraft.RaftPart;
+import io.reactorraft.RaftStatus;
+import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.Session;
+import io.reactorraft.SnapshotMeta;
+import io.reactorraft.StateMachine;
+import io.reactorraft.internal.context.LastWork;
+import io.reactorraft.internal.context.NodeSettings;
+import io.reactorraft.internal.directory.Advice;
+import io.reactorraft.internal.discovery.Instance;
+import io.reactorraft.internal.discovery.InstanceServices;
+import io.reactorraft.internal.discovery.InstanceSettings;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.standalone.NoTransport;
+import io.reactorraft.internal.state.Machines;
+import io.reactorraft.internal.threads.NodeThreads;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * The node behind the API if the group manages itself. It outlives its memberships: each of them is an ordinary {@link LocalNode} with a new
+ * id, and all of them share the state machines. See {@link SelfManagedGroup} for what crosses from one to the next.
+ */
+public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
+
+    private final Instance instance;
+    private final Memberships<C, R> memberships;
+    private final Requests<C, R> requests;
+    private final LastWork lastWork;
+    private final RaftPart<StateMachine<C, R>, C, R> own;
+    private final Membership membership;
+
+    /** Ids come from the seed of {@code threads}, so a simulation repeats them. */
+    public SelfManagedNode(
+            InstanceSettings settings, InstanceServices services, Machines<C, R> machines, NodeThreads threads) {
+        this.instance = Instance.of(settings, services, machines, threads);
+        this.memberships = new Memberships<>(instance, machines);
+        this.requests = new Requests<>(instance, memberships);
+        this.lastWork =
+                new LastWork(instance.lifecycle(), NodeSettings.shareOfGrace(settings.config(), 1), threads.timers());
+        this.own = new SelfManagedPart<>(requests, lastWork, SelfManagedNode::ownPartOf);
+        this.membership = new ManagedMembership<>(memberships);
+        instance.lifecycle().connect(Mono.defer(memberships::start), Mono.defer(memberships::stop));
+    }
+
+    /** A node on real threads. Without {@code signals}, publishers signal on threads of the node's own. */
+    public static <C, R> RaftNode<C, R> create(
+            InstanceSettings settings,
+            InstanceServices services,
+            StateMachine<C, R> stateMachine,
+            Map<String, StateMachine<?, ?>> parts,
+            @Nullable Scheduler signals) {
+        Advice.load();
+        Machines<C, R> machines = new Machines<>(stateMachine, parts);
+        NodeThreads threads =
+                NodeThreads.real(settings.groupId(), signals, new NoTransport(), machines.needOneThread());
+        return new SelfManagedNode<>(settings, services, machines, threads);
+    }
+
+    @SuppressWarnings("unchecked") // every member has the state machines of this node
+    private static <C, R> RaftPart<StateMachine<C, R>, C, R> ownPartOf(LocalNode<?, ?> member) {
+        return (RaftPart<StateMachine<C, R>, C, R>) member.ownPart();
+    }
+
+    @Override
+    public String id() {
+        return memberships.tenure().id();
+    }
+
+    @Override
+    public String groupId() {
+        return instance.settings().groupId();
+    }
+
+    @Override
+    public RaftStatus status() {
+        return memberships.raftStatus();
+    }
+
+    @Override
+    public Mono<Void> start() {
+        return instance.lifecycle().start();
+    }
+
+    @Override
+    public Mono<Void> ready() {
+        return instance.lifecycle().ready();
+    }
+
+    @Override
+    public Mono<Void> prepareToStop() {
+        return memberships.prepareToStop();
+    }
+
+    @Override
+    public Disposable beforeHandover(Function<Mono<Void>, Mono<Void>> drain) {
+        return memberships.beforeHandover(drain);
+    }
+
+    @Override
+    public Disposable aroundPriorityHandover(BiFunction<String, Mono<Void>, Mono<Void>> guard) {
+        return memberships.aroundPriorityHandover(guard);
+    }
+
+    @Override
+    public Optional<SelfManagedGroup> selfManaged() {
+        return Optional.of(memberships);
+    }
+
+    @Override
+    public Mono<Void> stop() {
+        return lastWork.thenStop();
+    }
+
+    @Override
+    public Mono<Ending> closed() {
+        return instance.lifecycle().closed();
+    }
+
+    @Override
+    public Flux<Leadership> leadership() {
+        return memberships.leadership();
+    }
+
+    @Override
+    public <T> Flux<T> whileLeader(Function<? super Leadership, ? extends Publisher<? extends T>> work) {
+        return memberships.ofEachMember(member -> member.<T>whileLeader(work), Flux.empty());
+    }
+
+    @Override
+    public <T> Mono<T> leaderOnly(Function<? super Leadership, ? extends Mono<? extends T>> work) {
+        return requests.mono(member -> member.<T>leaderOnly(work));
+    }
+
+    @Override
+    public Mono<Leadership> transferLeadership(String toId) {
+        if (toId.isBlank()) {
+            throw new IllegalArgumentException("leadership can only be handed to somebody: the id is empty");
+        }
+        return requests.mono(member -> member.transferLeadership(toId));
+    }
+
+    @Override
+    public Mono<Applied<R>> propose(C command) {
+        return own.propose(command);
+    }
+
+    @Override
+    public Flux<Applied<R>> proposeAll(Publisher<? extends C> commands) {
+        return own.proposeAll(commands);
+    }
+
+    @Override
+    public Mono<Session<C, R>> session() {
+        return own.session();
+    }
+
+    @Override
+    public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
+        instance.machines().partOf(type); // refuses a missing part at once
+        return new SelfManagedPart<>(requests, lastWork, member -> member.part(type));
+    }
+
+    @Override
+    public Mono<Void> skip(long index) {
+        return skip(index, Set.of());
+    }
+
+    @Override
+    public Mono<Void> skip(long index, Set<String> absentVoters) {
+        if (index < 1) {
+            throw new IllegalArgumentException("entries have an index of 1 and more, got " + index);
+        }
+        return requests.mono(member -> member.skip(index, absentVoters));
+    }
+
+    @Override
+    public boolean hasLeaseReads() {
+        LocalNode<C, R> member = requests.serving();
+        return member != null && member.hasLeaseReads();
+    }
+
+    @Override
+    public Mono<Void> setLeaseReads(boolean on) {
+        return requests.mono(member -> member.setLeaseReads(on));
+    }
+
+    @Override
+    public Membership membership() {
+        return membership;
+    }
+
+    @Override
+    public Mono<SnapshotMeta> snapshot() {
+        return requests.mono(LocalNode::snapshot);
+    }
+
+    @Override
+    public Mono<Void> backup(Path file) {
+        return requests.mono(member -> member.backup(file));
+    }
+
+    @Override
+    public <T> Mono<T> read(Consistency consistency, Supplier<? extends @Nullable T> query) {
+        return requests.mono(member -> member.<T>read(consistency, query));
+    }
+
+    @Override
+    public <T> Mono<T> inspect(Supplier<? extends @Nullable T> query) {
+        return requests.mono(member -> member.<T>inspect(query));
+    }
+
+    @Override
+    public Mono<Long> readIndex(Consistency consistency) {
+        return requests.mono(member -> member.readIndex(consistency));
+    }
+
+    @Override
+    public Flux<Committed<C>> committed(Position after) {
+        return own.committed(after);
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Supplier<? extends T> query) {
+        return own.readAt(state -> query.get());
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Position atLeast, Supplier<? extends T> query) {
+        return own.readAt(atLeast, state -> query.get());
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return own.proposeAt(command);
+    }
+}

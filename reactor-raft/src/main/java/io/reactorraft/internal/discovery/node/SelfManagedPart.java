@@ -1,0 +1,110 @@
+package io.reactorraft.internal.discovery.node;
+
+import io.reactorraft.Applied;
+import io.reactorraft.Committed;
+import io.reactorraft.Consistency;
+import io.reactorraft.RaftPart;
+import io.reactorraft.Session;
+import io.reactorraft.StateMachine;
+import io.reactorraft.internal.context.LastWork;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.stream.Position;
+import io.reactorraft.stream.Positioned;
+import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** One state machine of a {@link SelfManagedNode}, in whichever group the node is. Any thread. */
+final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, C, R> {
+
+    private final Requests<?, ?> requests;
+    private final LastWork lastWork;
+    private final Function<LocalNode<?, ?>, RaftPart<S, C, R>> find;
+    private volatile @Nullable Found<S, C, R> found;
+
+    private record Found<S extends StateMachine<C, R>, C, R>(LocalNode<?, ?> member, RaftPart<S, C, R> part) {}
+
+    SelfManagedPart(Requests<?, ?> requests, LastWork lastWork, Function<LocalNode<?, ?>, RaftPart<S, C, R>> find) {
+        this.requests = requests;
+        this.lastWork = lastWork;
+        this.find = find;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each membership has a node of its own
+    private RaftPart<S, C, R> of(LocalNode<?, ?> member) {
+        Found<S, C, R> known = found;
+        if (known == null || known.member() != member) {
+            known = new Found<>(member, find.apply(member));
+            found = known;
+        }
+        return known.part();
+    }
+
+    @Override
+    public Mono<Applied<R>> propose(C command) {
+        return requests.mono(member -> of(member).propose(command));
+    }
+
+    @Override
+    public Flux<Applied<R>> proposeAll(Publisher<? extends C> commands) {
+        return requests.flux(member -> of(member).proposeAll(commands));
+    }
+
+    @Override
+    public Mono<Session<C, R>> session() {
+        return requests.mono(
+                member -> of(member).session().map(opened -> new MemberSession<>(requests, member, opened)));
+    }
+
+    @Override
+    public void beforeStop(Supplier<? extends Mono<?>> work) {
+        lastWork.add(work);
+    }
+
+    @Override
+    public <T> Mono<T> read(Consistency consistency, Function<? super S, ? extends @Nullable T> query) {
+        return requests.mono(member -> of(member).<T>read(consistency, query));
+    }
+
+    @Override
+    public Flux<Committed<C>> committed(Position after) {
+        return Flux.defer(() -> {
+            AtomicLong last = new AtomicLong(after.index());
+            return requests.acrossMembers(member -> of(member).committed(after.at(last.get())))
+                    .doOnNext(command -> last.set(command.index()));
+        });
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(Function<? super S, ? extends T> query) {
+        return requests.mono(member -> of(member).<T>readAt(query));
+    }
+
+    @Override
+    public <T extends @Nullable Object> Mono<Positioned<T>> readAt(
+            Position atLeast, Function<? super S, ? extends T> query) {
+        return requests.mono(member -> of(member).<T>readAt(atLeast, query));
+    }
+
+    @Override
+    public Mono<Positioned<R>> proposeAt(C command) {
+        return requests.mono(member -> of(member).proposeAt(command));
+    }
+
+    @Override
+    public Mono<Instant> time() {
+        return requests.mono(member -> of(member).time());
+    }
+
+    @Override
+    public Mono<Map<String, OptionalInt>> versionsOfPeers() {
+        return requests.mono(member -> of(member).versionsOfPeers());
+    }
+}

@@ -1,0 +1,5 @@
+/** The node. */
+@NullMarked
+package io.reactorraft.internal.discovery.node;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,129 @@
+package io.reactorraft.internal.discovery.record;
+
+import io.reactorraft.StoreDiscovery;
+import io.reactorraft.internal.context.GroupLease;
+import io.reactorraft.internal.discovery.ChosenAddress;
+import io.reactorraft.internal.discovery.Decision;
+import io.reactorraft.internal.discovery.Departure;
+import io.reactorraft.internal.discovery.GroupSource;
+import io.reactorraft.internal.discovery.Instance;
+import io.reactorraft.internal.discovery.InstanceState;
+import io.reactorraft.internal.discovery.Questions;
+import io.reactorraft.internal.groupstore.LastWrite;
+import io.reactorraft.internal.groupstore.MemberLease;
+import io.reactorraft.internal.groupstore.StoreAccess;
+import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.proto.SearchNote;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Finds the group by its record in a store. */
+public final class RecordSource implements GroupSource {
+
+    private final Instance instance;
+    private final InstanceState instanceState;
+    private final StoreAccess store;
+    private final String id;
+    private final RecordSearch search;
+    private final MemberLease lease;
+
+    public RecordSource(
+            Instance instance, InstanceState instanceState, StoreAccess store, String id, Supplier<SearchNote> own) {
+        this.instance = instance;
+        this.instanceState = instanceState;
+        this.store = store;
+        this.id = id;
+        this.search = new RecordSearch(instance, instanceState, store, id, own);
+        this.lease = new MemberLease(store, id);
+    }
+
+    /** Reads the record first, since this instance's watch of a dead group counts from then, and opening a log takes time. */
+    @Override
+    public Mono<String> ownAddress(Runnable waits) {
+        Mono<String> chosen = store.record()
+                .read()
+                .then(store.host())
+                .defaultIfEmpty("")
+                .onErrorResume(error -> {
+                    search.failed(error);
+                    waits.run();
+                    return Mono.empty();
+                })
+                .flatMap(host -> ChosenAddress.towards(host, instance.settings().listen(), fixedPort()))
+                .publishOn(instance.control());
+        return Mono.fromSupplier(instanceState.listing()::address)
+                .switchIfEmpty(instance.untilEmitted(chosen, RecordSearch.PAUSE))
+                .doOnNext(instanceState.listing()::chose);
+    }
+
+    private int fixedPort() {
+        return ((StoreDiscovery) instance.settings().discovery()).port();
+    }
+
+    /** Two processes on one machine may have found the same port free. */
+    @Override
+    public boolean givesPortUp() {
+        String listen = instance.settings().listen();
+        boolean isFreeToChoose = instance.settings().address() == null
+                && (listen == null ? fixedPort() == 0 : ChosenAddress.takesAnyPort(listen));
+        if (isFreeToChoose) {
+            instanceState.listing().chose(null);
+        }
+        return isFreeToChoose;
+    }
+
+    @Override
+    public boolean hasSettled() {
+        return true;
+    }
+
+    @Override
+    public Mono<Decision> search(Questions questions) {
+        return search.run(questions);
+    }
+
+    @Override
+    public boolean hasDecided() {
+        return search.group() != null;
+    }
+
+    @Override
+    public GroupLease lease() {
+        return lease;
+    }
+
+    @Override
+    public void made(LocalNode<?, ?> member) {
+        lease.begin(member);
+    }
+
+    @Override
+    public Mono<Departure> watch(LocalNode<?, ?> member, Questions questions) {
+        return new RecordWatch(instance, instanceState, store, member, lease, Objects.requireNonNull(search.group()))
+                .run();
+    }
+
+    @Override
+    public Mono<Void> awaitStored(long index) {
+        return lease.awaitStored(index);
+    }
+
+    @Override
+    public Mono<Void> leave(@Nullable LocalNode<?, ?> member) {
+        Mono<AppliedView> kept = Mono.justOrEmpty(instanceState.machines().held());
+        LastWrite last = new LastWrite(store, id, lease);
+        return member == null
+                ? last.run(kept, 0)
+                : last.run(
+                        member.applier().remains().flatMap(view -> view.index() > 0 ? Mono.just(view) : kept),
+                        member.status().lastIndex());
+    }
+
+    @Override
+    public void end() {
+        lease.end();
+    }
+}

@@ -1,0 +1,59 @@
+package io.reactorraft.internal.groupstore;
+
+import com.google.protobuf.ByteString;
+import io.reactorraft.spi.GroupStore;
+import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.RaftSchedulers;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
+import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+
+/** The records of one group. Each call has a time limit, is measured, and signals on the control queue. */
+record StoreCalls(StoreContext context, GroupStore store, String group) {
+
+    Mono<GroupStore.Versioned> read(String name) {
+        return call(() -> store.read(group, name));
+    }
+
+    Mono<Boolean> replace(String name, long expected, long version, ByteString body) {
+        return call(() -> store.replace(
+                        group, name, expected, new GroupStore.Versioned(version, Envelope.seal(name, body)))
+                .single());
+    }
+
+    Mono<List<String>> names() {
+        return call(() -> store.names(group).collectSortedList());
+    }
+
+    Mono<Void> remove(String name) {
+        return call(() -> store.remove(group, name));
+    }
+
+    Mono<String> host() {
+        return call(store::host);
+    }
+
+    /** Its duration is not measured, since a store without a clock answers without a call. */
+    Mono<Instant> time() {
+        return limited(store::time);
+    }
+
+    private <T> Mono<T> call(Supplier<Mono<T>> request) {
+        return Mono.defer(() -> {
+            long began = context.nanoTime();
+            return limited(request)
+                    .doOnSuccess(done -> context.record(Metric.STORE_CALL_DURATION, context.nanoTime() - began));
+        });
+    }
+
+    private <T> Mono<T> limited(Supplier<Mono<T>> request) {
+        Mono<T> answer = Mono.defer(request)
+                .contextWrite(callers -> Context.empty()) // it may hold a transaction or a tenant
+                .subscribeOn(RaftSchedulers.offTimers())
+                .cancelOn(RaftSchedulers.offTimers());
+        return context.within(GroupStore.PATIENCE, answer)
+                .doOnError(error -> context.record(Metric.STORE_CALL_FAILURES, 1));
+    }
+}
