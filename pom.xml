@@ -661,7 +661,7 @@
           <version>3.12.0</version>
           <configuration>
             <!-- Internal, or generated. -->
-            <excludePackageNames>io.reactorraft.core:io.reactorraft.quorum:io.reactorraft.replicated:*.internal.*:*.proto</excludePackageNames>
+            <excludePackageNames>io.reactorraft.core:io.reactorraft.quorum:io.reactorraft.replicated:*.coordination.store:*.coordination.serving:*.coordination.backend:*.internal.*:*.proto</excludePackageNames>
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
