@@ -32,7 +32,7 @@ class AtRestTest {
         }
 
         @Test
-        void restsWhileItHearsItsLeader() {
+        void aFollowerRestsWhileItHearsItsLeader() {
             assertThat(node.raw().restTicks()).isEqualTo(AT_REST);
             node.tick(node.raw().electionTicksLeft() - 5);
             assertThat(node.raw().restTicks())
@@ -43,7 +43,7 @@ class AtRestTest {
         }
 
         @Test
-        void doesNotWhileSomethingIsToBeCommitted() {
+        void aFollowerDoesNotRestWhileSomethingIsToBeCommitted() {
             node.raw().step(append("n2", "n1", 1, after(0, 0), 0, 1));
             node.settle();
             assertThat(node.raw().restTicks()).isEqualTo(1);
@@ -52,12 +52,12 @@ class AtRestTest {
         }
 
         @Test
-        void doesNotWhileItKeepsLeases() {
+        void aFollowerDoesNotRestWhileItKeepsLeases() {
             assertThat(follower(true).raw().restTicks()).isEqualTo(1);
         }
 
         @Test
-        void doesNotOnceItCampaigns() {
+        void aFollowerDoesNotRestOnceItCampaigns() {
             node.raw().campaign();
             node.settle();
             assertThat(node.raw().restTicks()).isEqualTo(1);
@@ -71,7 +71,7 @@ class AtRestTest {
         private final TestNode leader = cluster.elect(1);
 
         @Test
-        void restsFromOneHeartbeatToTheNext() {
+        void aLeaderRestsFromOneHeartbeatToTheNext() {
             beat();
             for (int round = 0; round < 5; round++) {
                 for (int left = AT_REST; left > 0; left--) {
@@ -85,7 +85,7 @@ class AtRestTest {
         }
 
         @Test
-        void doesNotUntilEverybodyHasAllAndKnowsThatItIsCommitted() {
+        void aLeaderDoesNotRestUntilEachFollowerHasAllEntriesAndTheCommitIndex() {
             cluster.lose(message -> message.getTo().equals("n3"));
             leader.propose("a");
             cluster.settle();
@@ -99,13 +99,13 @@ class AtRestTest {
         }
 
         @Test
-        void doesNotWhileAPeerCannotBeReached() {
+        void aLeaderDoesNotRestWhileAPeerCannotBeReached() {
             leader.raw().reportUnreachable("n2");
             assertBusy("n2 may lack what was sent last");
         }
 
         @Test
-        void doesNotWhileAReadWaits() {
+        void aLeaderDoesNotRestWhileAReadWaits() {
             leader.raw().readIndex(ByteString.copyFromUtf8("read"));
             assertBusy("nobody has confirmed it");
             cluster.tick();
@@ -114,21 +114,21 @@ class AtRestTest {
         }
 
         @Test
-        void doesNotWhileItHandsLeadershipOver() {
+        void aLeaderDoesNotRestWhileItHandsLeadershipOver() {
             cluster.lose(message -> message.getType() == MessageType.MSG_TIMEOUT_NOW);
             leader.raw().transferLeadership("n2");
             assertBusy("n2 is to campaign");
         }
 
         @Test
-        void doesNotWhileLeasesAreKept() {
+        void aLeaderDoesNotRestWhileLeasesAreKept() {
             cluster.nodes().forEach(node -> node.raw().keepLeases(true));
             assertBusy("a lease is to be renewed in time");
         }
 
         /** Without work it finds out as soon as with it that nobody hears it. */
         @Test
-        void stepsDownInTimeAllTheSame() {
+        void aRestingLeaderThatIsCutOffStepsDownInTime() {
             beat();
             cluster.isolate(leader);
             for (int i = 0; i < 20; i++) {

@@ -63,7 +63,7 @@ class CheckQuorumTest {
 
     /** §6: a node that has just heard its leader ignores a request for its vote. */
     @Test
-    void whoHasHeardItsLeaderDoesNotEvenAdoptTheTermOfACandidate() {
+    void aFollowerThatHasHeardItsLeaderDoesNotEvenAdoptTheTermOfACandidate() {
         Cluster cluster = cluster(false);
         cluster.elect(1);
         TestNode follower = cluster.node(2);

@@ -42,7 +42,7 @@ class CoreConfigTest {
     }
 
     @Test
-    void zeroStandsForTheNeighbourOrForNoLimit() {
+    void aLimitOfZeroMeansMaxAppendBytesOrNoLimit() {
         CoreConfig config = CoreConfig.builder("n1")
                 .maxAppendBytes(77)
                 .maxCommittedBytes(0)

@@ -53,7 +53,7 @@ class InflightsTest {
     }
 
     @Test
-    void itCountsLikeAQueue() {
+    void aWindowCountsLikeAQueue() {
         SplittableRandom random = new SplittableRandom(3);
         for (int round = 0; round < 200; round++) {
             int limit = 1 + random.nextInt(100);

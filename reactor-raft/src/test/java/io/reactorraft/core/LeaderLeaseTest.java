@@ -146,7 +146,7 @@ class LeaderLeaseTest {
     }
 
     @Test
-    void onlyALeaderHasOne() {
+    void onlyALeaderHasALease() {
         Cluster cluster = cluster(3);
         assertThat(cluster.node(2).raw().lease()).isEqualTo(LeaseRounds.NONE);
         TestNode leader = leader(3);
@@ -316,7 +316,7 @@ class LeaderLeaseTest {
 
     /** Who was removed and comes back is another member until it has answered. */
     @Test
-    void whoIsAddedAgainCountsFromItsFirstAnswerOn() {
+    void aMemberThatIsAddedAgainCountsFromItsFirstAnswerOn() {
         Cluster cluster = cluster(3);
         TestNode leader = cluster.elect(1);
         beat(leader, 1);

@@ -53,7 +53,7 @@ class LeadershipTransferTest {
 
     /** "The prior leader stops accepting new client requests". */
     @Test
-    void meanwhileProposalsAreDropped() {
+    void proposalsAreDroppedDuringATransfer() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(1);
         cluster.lose(message -> message.getType() == MessageType.MSG_TIMEOUT_NOW);
@@ -195,7 +195,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void whoIsToldToCampaignButMayNotDoesNot() {
+    void aNodeThatIsNoMemberIgnoresTheOrderToCampaign() {
         Cluster cluster = Cluster.of(1);
         TestNode stranger = cluster.join("n2");
         stranger.raw()

@@ -113,7 +113,7 @@ class LeasePromiseTest {
     }
 
     @Test
-    void itsOwnPromiseCountsToo() {
+    void theWinnerCommitsNothingBeforeItsOwnPromiseIsOver() {
         assertCommitsAfter(wins(promised(), 130 * MILLIS), PROMISE);
     }
 
@@ -133,7 +133,7 @@ class LeasePromiseTest {
     }
 
     @Test
-    void anHeirWaitsForNothing() {
+    void theSuccessorOfAHandoverWaitsForNoPromise() {
         TestNode node = promised();
         node.raw().step(message(MessageType.MSG_TIMEOUT_NOW, "n2", "n1", 1).build());
         assertThat(wins(node, PROMISE).raw().commitIndex()).isEqualTo(1);
@@ -228,7 +228,7 @@ class LeasePromiseTest {
     }
 
     @Test
-    void unlessItsLeaderWantsIt() {
+    void theCandidateOfAHandoverGetsAVoteWhileThePromiseLasts() {
         Message request = vote("n3", "n1", 2, 9, 1).toBuilder()
                 .setContext(ByteString.copyFromUtf8("CampaignTransfer"))
                 .build();

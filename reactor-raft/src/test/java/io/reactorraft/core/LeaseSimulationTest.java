@@ -16,7 +16,7 @@ class LeaseSimulationTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whoHoldsALeaseKnowsAllThatIsCommitted(boolean membershipChanges) {
+    void aLeaderThatHoldsALeaseKnowsAllThatIsCommitted(boolean membershipChanges) {
         long held = 0;
         long tested = 0;
         for (long seed :

@@ -117,7 +117,7 @@ class MembershipChangeTest {
 
     /** While leadership is handed over nothing is proposed, and later nothing may be applied that would remind the leader. */
     @Test
-    void itIsLeftAfterATransferThatFailed() {
+    void aJointConfigurationIsLeftAfterATransferThatFailed() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(1);
         cluster.lose(message -> message.getType() == MessageType.MSG_TIMEOUT_NOW);
@@ -355,7 +355,7 @@ class MembershipChangeTest {
 
     /** E17 of the usual faults: the change may have taken the vote from those it would count. */
     @Test
-    void whoHasACommittedChangeToApplyDoesNotCampaign() {
+    void aNodeThatHasACommittedChangeToApplyDoesNotCampaign() {
         TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config.preVote(false));
         Entry removal =
                 SeatChange.END_OF_JOINT_PHASE.toBuilder().setIndex(1).setTerm(1).build();
@@ -376,7 +376,7 @@ class MembershipChangeTest {
 
     /** Or two new disks could be the majority of voters from before their time. */
     @Test
-    void whoOnlySharesItsIdWithAVoterDoesNotCampaign() {
+    void aNodeThatOnlySharesItsIdWithAVoterDoesNotCampaign() {
         TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config.preVote(false));
         node.raw().setItself(false);
         node.raw().campaign();

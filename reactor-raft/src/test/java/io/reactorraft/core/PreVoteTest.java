@@ -32,7 +32,7 @@ class PreVoteTest {
     }
 
     @Test
-    void whoAsksAgainCountsNoAnswerOfTheRoundBefore() {
+    void aPreCandidateThatAsksAgainCountsNoAnswerOfTheRoundBefore() {
         Cluster cluster = Cluster.of(5, config -> config.preVote(true).checkQuorum(false));
         for (String heard : List.of("n2", "n3")) {
             cluster.heal();
@@ -46,7 +46,7 @@ class PreVoteTest {
     }
 
     @Test
-    void whoWouldWinCampaigns() {
+    void aNodeThatWinsThePreVoteCampaigns() {
         Cluster cluster = cluster();
         cluster.elect(1);
         assertThat(cluster.nodes()).allSatisfy(node -> {
@@ -94,7 +94,7 @@ class PreVoteTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1, false", "2, 1, true", "1, 2, true", "0, 0, false"})
-    void aPreVoteToo(long lastIndex, long lastTerm, boolean granted) {
+    void aPreVoteIsGrantedOnlyForALogThatIsUpToDate(long lastIndex, long lastTerm, boolean granted) {
         Cluster cluster = cluster();
         cluster.elect(1).propose("a");
         cluster.settle();
@@ -159,7 +159,7 @@ class PreVoteTest {
 
     /** A timeout that is over begins anew, whether the attempt comes to anything or not. */
     @Test
-    void whoIsAloneAsksOnceATimeout() {
+    void aNodeThatHearsNoPeerAsksForPreVotesOnceATimeout() {
         TestNode node = new TestNode("n1", PaperNodes.THREE, config -> config);
         int attempts = 0;
         for (int tick = 0; tick < 100; tick++) {

@@ -41,7 +41,7 @@ class ProposalsTest {
     }
 
     @Test
-    void whereForwardingIsOffAFollowerDropsIt() {
+    void aFollowerDropsAProposalIfForwardingIsOff() {
         Cluster cluster = Cluster.of(3, config -> config.proposalForwarding(false));
         cluster.elect(1);
         assertThat(cluster.node(2).propose("a")).isEqualTo(StepOutcome.PROPOSAL_DROPPED);

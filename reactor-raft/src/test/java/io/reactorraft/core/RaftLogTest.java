@@ -265,7 +265,7 @@ class RaftLogTest {
     }
 
     @Test
-    void anEntryThatWasLookedAtMayLeaveTheMemory() {
+    void anEntryThatWasCheckedForAMembershipChangeMayBeEvicted() {
         disk.append(entries(1, 1, 1));
         RaftLog log = log(0, 2, 100);
         assertThat(log.isConfiguredUpToCommit()).isTrue();

@@ -92,7 +92,7 @@ class RaftPaperClientsTest {
 
     /** §8: a server that is not the leader hands on the request, or says who leads. */
     @Test
-    void whoIsNotTheLeaderKnowsWhoIs() {
+    void aFollowerKnowsItsLeaderAndForwardsAProposal() {
         Cluster cluster = Cluster.of(3);
         cluster.elect(1);
         assertThat(cluster.node(2).raw().leaderId()).isEqualTo("n1");

@@ -75,7 +75,7 @@ class RaftPaperLogTest {
 
     /** §5.3: a commit covers all entries before it, whichever leader has appended them. */
     @Test
-    void whatWasThereBeforeIsCommittedWithIt() {
+    void earlierEntriesAreCommittedWithTheLeadersOwnEntry() {
         TestNode leader = leader(3, 1, 2);
         leader.settle();
         leader.raw().step(acknowledge("n2", "n1", 3, 3));

@@ -255,7 +255,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void whoCameTooEarlyIsAnsweredOnce() {
+    void aReadFromBeforeTheLeadersFirstCommitIsAnsweredOnce() {
         TestNode leader = PaperNodes.leader(3, 1, 1);
         leader.settle();
         leader.raw().readIndex(FIRST);

@@ -75,7 +75,7 @@ class ReplicationTest {
     }
 
     @Test
-    void aWindowOfBytesToo() {
+    void aWindowOfBytesIsSentAheadAndNoMore() {
         TestNode leader = leader(config -> config.maxInflightBytes(10));
         leader.propose("12345");
         leader.propose("12345");

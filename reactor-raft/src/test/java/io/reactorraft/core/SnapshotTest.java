@@ -133,7 +133,7 @@ class SnapshotTest {
 
     /** S07 of the usual faults. */
     @Test
-    void whoHasASnapshotToInstallDoesNotCampaign() {
+    void aFollowerThatHasASnapshotToInstallDoesNotCampaign() {
         TestNode node = follower(1);
         node.raw().step(snapshot("n2", "n1", 3, snapshotAt(9, 2, MEMBERS)));
         List<Message> sent = new ArrayList<>();
@@ -224,7 +224,7 @@ class SnapshotTest {
 
     /** It may have another snapshot than the one it was sent, from somebody else, or have caught up with the log before. */
     @Test
-    void noMatterWhichSnapshotItWas() {
+    void anAcknowledgementThatMeetsTheLogBelowThePendingSnapshotResumesReplication() {
         TestNode leader = compactedLeader();
         leader.propose("b", "c");
         leader.settle();
@@ -241,14 +241,14 @@ class SnapshotTest {
     }
 
     @Test
-    void anAcknowledgementBelowTheLogDoesNot() {
+    void anAcknowledgementBelowTheLogDoesNotEndTheSnapshot() {
         TestNode leader = leaderWithASnapshotOnItsWay();
         leader.raw().step(acknowledge("n3", "n1", 2, 2));
         assertThat(progress(leader, "n3").state()).isEqualTo(ProgressState.SNAPSHOT);
     }
 
     @Test
-    void whoWasNotHeardOfLatelyGetsNoSnapshot() {
+    void aFollowerThatWasNotHeardOfLatelyGetsNoSnapshot() {
         TestNode leader = compactedLeader();
         leader.propose("b");
         leader.settle();

@@ -312,7 +312,7 @@ class WritesTest {
 
     /** The runtime puts writes together while the disk is busy, and reports only the last of them. */
     @Test
-    void oneReportStandsForAllWritesBeforeIt() {
+    void oneReportCoversAllWritesBeforeIt() {
         TestNode node = node(config -> config);
         node.raw().step(append("n2", "n1", 1, after(0, 0), 1, 1));
         write(node);

@@ -17,7 +17,7 @@ class EffectsTest {
     /** One part is busy, and the other one leaves whole blocks empty. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void itTellsWhatAPlainListTellsThroughCompactionsAndSnapshots(long seed) {
+    void effectsAgreeWithAPlainListThroughCompactionsAndSnapshots(long seed) {
         Random random = new Random(seed);
         Map<String, TreeMap<Long, Command>> plain = Map.of("", new TreeMap<>(), "quiet", new TreeMap<>());
         Effects effects = new Effects(0);
@@ -61,7 +61,7 @@ class EffectsTest {
     }
 
     @Test
-    void itKeepsAboutOneBitForEachEntryOfTheLog() {
+    void effectsTakeAboutOneBitForEachEntryOfTheLog() {
         Effects effects = new Effects(0);
         for (long index = 1; index <= 1_000_000; index += 2) {
             effects.applied("", index, index, index, 1);

@@ -73,7 +73,7 @@ public class RosterTest {
     }
 
     @Test
-    void whoIsRemovedIsRememberedUntilAddedAgain() {
+    void aMemberThatIsRemovedIsRememberedUntilAddedAgain() {
         Roster two = THREE.after(change(ConfChangeType.REMOVE_NODE, "n3"));
         assertThat(two.members()).containsOnlyKeys("n1", "n2");
         assertThat(two.removed()).containsOnlyKeys("n3");
@@ -84,7 +84,7 @@ public class RosterTest {
     }
 
     @Test
-    void whoLeavesByAJointChangeStaysUntilItIsLeft() {
+    void aMemberThatAJointChangeRemovesStaysUntilTheJointPhaseEnds() {
         Roster joint = THREE.after(entry(ConfChangeV2.newBuilder()
                 .setTransition(ConfChangeTransition.TRANSITION_JOINT_IMPLICIT)
                 .addChanges(single(ConfChangeType.REMOVE_NODE, "n3"))
@@ -180,7 +180,7 @@ public class RosterTest {
     }
 
     @Test
-    void oneThatGoesOnAloneLeavesTheOthersBehindWhateverTheConfigurationWas() {
+    void aSurvivorThatGoesOnAloneLeavesTheOthersBehindWhateverTheConfigurationWas() {
         Roster joint = THREE.after(change(ConfChangeType.ADD_LEARNER, "n4", Member.learner("n4", "host4:7000")))
                 .after(noted(disk("n2", "disk 2")))
                 .aimingAt(MemberList.newBuilder().addAllMembers(THREE.all()).build())

@@ -9,7 +9,7 @@ class SharedSettingsTest {
 
     /** A leader proposes that without having applied the decision, which is in the log already. */
     @Test
-    void thatAGroupTakesCommandsLeavesEveryDecisionAsItIs() {
+    void allowingCommandsDoesNotChangeTheDecisionOnLeaseReads() {
         for (boolean leases : List.of(true, false)) {
             SharedSettings decided = SharedSettings.AT_FIRST
                     .changedBy(SharedSettings.decision(!leases))

@@ -18,7 +18,7 @@ class GoneTest {
             Cluster.PATIENT.withRedialDelay(Duration.ofMinutes(30), Duration.ofMinutes(30));
 
     @Test
-    void whenItsConnectionsAreGoneAndItsPortIsClosed() {
+    void aPeerIsGoneWhenItsConnectionsAreGoneAndItsPortIsClosed() {
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");
@@ -31,7 +31,7 @@ class GoneTest {
     }
 
     @Test
-    void whenAProxyInFrontOfItClosesBeforeTheHandshakeIsAnswered() {
+    void aPeerIsGoneWhenAProxyInFrontOfItClosesBeforeTheHandshakeIsAnswered() {
         try (Cluster cluster = new Cluster();
                 TcpProxy proxy = new TcpProxy(RSocketTransportTest.freeAddress())) {
             TransportNode a = cluster.start("a");
@@ -46,7 +46,7 @@ class GoneTest {
     }
 
     @Test
-    void butNotWhileItStillReachesUs() {
+    void aPeerIsNotGoneWhileItStillReachesThisNode() {
         try (Cluster cluster = new Cluster();
                 TcpProxy proxy = new TcpProxy(RSocketTransportTest.freeAddress())) {
             TransportNode a = cluster.start("a");
@@ -64,7 +64,7 @@ class GoneTest {
     }
 
     @Test
-    void whenAnotherBootOfItArrivesThoughTheOldConnectionsStand() {
+    void aPeerIsGoneWhenAnotherBootOfItArrivesThoughTheOldConnectionsStand() {
         try (Cluster cluster = new Cluster(REDIALS_NEVER)) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");

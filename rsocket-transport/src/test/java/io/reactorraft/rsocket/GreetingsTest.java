@@ -33,7 +33,7 @@ class GreetingsTest {
     private final AtomicInteger judged = new AtomicInteger();
 
     @Test
-    void onlyWhileThereIsNews() {
+    void membersGreetEachOtherOnlyWhileThereIsNews() {
         try (Cluster cluster = new Cluster(ONLY_FOR_NEWS)) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");

@@ -29,7 +29,7 @@ class GroupsTest {
     private final Member answerer = new Member("b");
 
     @Test
-    void refusesNothingButTheGroupThatHasSomethingAgainstTheCaller() {
+    void theHandshakeRefusesNothingButTheGroupThatHasSomethingAgainstTheCaller() {
         caller.join("orders").join("billing");
         answerer.join("orders", WIPED).join("billing");
 
@@ -39,7 +39,7 @@ class GroupsTest {
     }
 
     @Test
-    void refusesTheConnectionWhereNoCommonGroupIsLeft() {
+    void theHandshakeRefusesTheConnectionWhereNoCommonGroupIsLeft() {
         caller.join("orders").join("billing");
         answerer.join("orders", REMOVED).join("audit");
 
@@ -56,7 +56,7 @@ class GroupsTest {
     }
 
     @Test
-    void waitsForNoGroupThatHasNoVerdictYet() {
+    void theHandshakeWaitsForNoGroupThatHasNoVerdictYet() {
         caller.join("orders").join("billing");
         answerer.join("orders", NOT_YET).join("billing");
         assertThat(objections(caller.accept(answerer.judge(caller.hello()))))
@@ -65,7 +65,7 @@ class GroupsTest {
 
     /** One of them was forced to go on alone. */
     @Test
-    void comparesTheGenerationOfEachGroup() {
+    void theHandshakeComparesTheGenerationOfEachGroup() {
         caller.joinAt("orders", 0).joinAt("billing", 3).joinAt("audit", Identity.NO_GENERATION);
         answerer.joinAt("orders", 1).joinAt("billing", 3).joinAt("audit", 2);
         assertThat(objections(caller.accept(answerer.judge(caller.hello()))))
@@ -77,7 +77,7 @@ class GroupsTest {
     }
 
     @Test
-    void tellsWhichOfItsGroupsRefuseTheOneWhoAnswers() {
+    void theCallerReportsWhichOfItsGroupsRefuseTheAnsweringPeer() {
         caller.join("orders", REMOVED).join("billing");
         answerer.join("orders").join("billing");
         HelloReply reply = answerer.judge(caller.hello());
@@ -88,7 +88,7 @@ class GroupsTest {
 
     /** Such a member takes the one verdict that it gets for that of all its groups. */
     @Test
-    void tellsAnEarlierVersionWhatHoldsForAllOfItsGroupsAlone() {
+    void theHandshakeTellsAnEarlierVersionWhatHoldsForAllOfItsGroupsAlone() {
         caller.join("orders").join("billing");
         answerer.join("orders", WIPED).join("billing");
         assertThat(answerer.judge(earlier(caller.hello())).getVerdict()).isEqualTo(Verdict.WELCOME);
@@ -104,7 +104,7 @@ class GroupsTest {
     }
 
     @Test
-    void tellsAnEarlierVersionWithOneGroupWhatThatGroupSays() {
+    void theHandshakeTellsAnEarlierVersionWithOneGroupWhatThatGroupSays() {
         caller.join("orders");
         answerer.join("orders", REMOVED).join("billing");
         assertThat(answerer.judge(earlier(caller.hello())))
@@ -117,7 +117,7 @@ class GroupsTest {
 
     /** It has no way to hear of one group alone, and would end the other one, too. */
     @Test
-    void tellsAnEarlierVersionNothingOfARemovalFromOneOfItsGroups() {
+    void theHandshakeTellsAnEarlierVersionNothingOfARemovalFromOneOfItsGroups() {
         caller.join("orders").join("billing");
         answerer.join("orders", REMOVED).join("billing");
         HelloReply reply = answerer.judge(earlier(caller.hello()));
@@ -127,7 +127,7 @@ class GroupsTest {
     }
 
     @Test
-    void endsNoHealthyGroupForWhatAnEarlierVersionSaysOfAnother() {
+    void theHandshakeEndsNoHealthyGroupForWhatAnEarlierVersionSaysOfAnother() {
         caller.join("orders").join("billing");
         answerer.join("orders").join("billing");
         HelloReply wiped = HelloReply.newBuilder()

@@ -76,7 +76,7 @@ class HandshakeTest {
     }
 
     @Test
-    void ofAnEarlierGenerationOnlyMembersAreWelcomeAndThoseOfNoneSoFar() {
+    void aCallerOfAnEarlierGenerationIsWelcomeOnlyAsAMemberOrWithoutAGeneration() {
         Identity later = new Identity("cluster", 2, TransportNode.member("b", "b:1"), TransportNode.boot());
         Groups groups = new Groups();
         groups.join(

@@ -97,7 +97,7 @@ class HostileFloodTest {
     }
 
     @Test
-    void ofSeededJunkIsRefusedCaseByCase() throws IOException {
+    void aFloodOfSeededJunkIsRefusedCaseByCase() throws IOException {
         for (int number = 0; number < CASES; number++) {
             byte[] junk = new HostileCase(SEED + number).bytes();
             HostPort target = HostPort.parse(b.address());
@@ -120,7 +120,7 @@ class HostileFloodTest {
     }
 
     @Test
-    void ofConnectionsFindsTheLimitAndNobodyElseNotices() throws IOException {
+    void aFloodOfConnectionsIsRefusedAtTheLimitAndDisturbsNoMember() throws IOException {
         int limit = RSocketTransportConfig.defaults().maxConnections();
         HostPort target = HostPort.parse(b.address());
         List<Socket> crowd = new ArrayList<>();
@@ -142,7 +142,7 @@ class HostileFloodTest {
     }
 
     @Test
-    void ofStreamsIsAnsweredUpToTheLimitAndRefusedBeyond() throws IOException {
+    void aFloodOfStreamsIsAnsweredUpToTheLimitAndRefusedBeyond() throws IOException {
         AtomicInteger asked = new AtomicInteger();
         b.ear().answering(body -> {
             asked.incrementAndGet();
@@ -194,7 +194,7 @@ class HostileFloodTest {
     }
 
     @Test
-    void ofSlowSendersIsCutOffThoughEachSendsSomethingNowAndThen() throws IOException {
+    void aFloodOfSlowSendersIsCutOffThoughEachSendsSomethingNowAndThen() throws IOException {
         ByteBuf setup = RawPeer.setupFrame(Purpose.MESSAGES.setup(HostileCase.hello("c")), 1_000, 3_000);
         byte[] frame = new byte[setup.readableBytes()];
         setup.readBytes(frame);

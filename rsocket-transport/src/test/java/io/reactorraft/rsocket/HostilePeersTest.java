@@ -73,7 +73,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoSendsRandomBytesIsCutOff() throws IOException {
+    void aPeerThatSendsRandomBytesIsCutOff() throws IOException {
         SplittableRandom random = new SplittableRandom(11);
         for (int round = 0; round < 200; round++) {
             byte[] junk = new byte[random.nextInt(1, 2_000)];
@@ -89,12 +89,12 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoSendsAnEndlessFrameIsCutOff() throws IOException {
+    void aPeerThatSendsAnEndlessFrameIsCutOff() throws IOException {
         expect(Kind.FRAME, peer -> peer.send((byte) 0x7F, (byte) 0xFF, (byte) 0xFF, (byte) 0));
     }
 
     @Test
-    void whoSaysNothingIsCutOffInTime() throws IOException {
+    void aPeerThatSaysNothingIsCutOffInTime() throws IOException {
         hurry();
         expect(Kind.SETUP, peer -> peer.send());
         b.await(
@@ -103,13 +103,13 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoTricklesASetupIsCutOffInTime() throws IOException {
+    void aPeerThatTricklesASetupIsCutOffInTime() throws IOException {
         hurry();
         expect(Kind.SETUP, peer -> peer.send((byte) 0, (byte) 0, (byte) 50, (byte) 0));
     }
 
     @Test
-    void whoIntroducesThemselvesWithJunkIsCutOff() throws IOException {
+    void aPeerThatIntroducesItselfWithJunkIsCutOff() throws IOException {
         expect(Kind.SETUP, peer -> peer.setup(RawPeer.junk()));
         expect(Kind.SETUP, peer -> peer.setup(io.rsocket.util.DefaultPayload.create("\u0008", "\u0001")));
         expect(Kind.SETUP, peer -> peer.setup(Purpose.MESSAGES, Hello.getDefaultInstance()));
@@ -117,14 +117,14 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoAsksForAnAbsurdKeepaliveIsCutOff() throws IOException {
+    void aPeerThatAsksForAnAbsurdKeepaliveIsCutOff() throws IOException {
         expect(Kind.SETUP, peer -> peer.setup(Purpose.MESSAGES.setup(hello("c")), 1, 10));
         expect(Kind.SETUP, peer -> peer.setup(Purpose.MESSAGES.setup(hello("c")), 1_000, 1_000_000));
         expect(Kind.SETUP, peer -> peer.setup(Purpose.MESSAGES.setup(hello("c")), -5, -5));
     }
 
     @Test
-    void whoTearsTheirSetupIsCutOff() throws IOException {
+    void aPeerThatSendsATruncatedSetupIsCutOff() throws IOException {
         hurry();
         ByteBuf setup = RawPeer.setupFrame(Purpose.MESSAGES.setup(hello("c")), 1_000, 3_000);
         for (int length = 6; length < setup.readableBytes(); length += 5) {
@@ -136,14 +136,14 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoBeginsWithAnythingButASetupIsCutOff() throws IOException {
+    void aPeerThatBeginsWithAnythingButASetupIsCutOff() throws IOException {
         try (RawPeer peer = new RawPeer(b.address())) {
             peer.request(1, RequestRoute.HELLO).awaitClosed();
         }
     }
 
     @Test
-    void whoNeverAsksForTheVerdictIsCutOffInTime() throws IOException {
+    void aPeerThatNeverAsksForTheVerdictIsCutOffInTime() throws IOException {
         hurry();
         try (RawPeer peer = new RawPeer(b.address())) {
             peer.setup(Purpose.MESSAGES, hello("c")).awaitClosed();
@@ -152,7 +152,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoSendsMessagesBeforeTheVerdictIsCutOff() throws IOException {
+    void aPeerThatSendsMessagesBeforeTheVerdictIsCutOff() throws IOException {
         expect(
                 Kind.MESSAGE,
                 peer -> peer.setup(Purpose.MESSAGES, hello("c"))
@@ -161,7 +161,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoAsksBeforeTheVerdictIsCutOff() throws IOException {
+    void aPeerThatAsksBeforeTheVerdictIsCutOff() throws IOException {
         expect(
                 Kind.MESSAGE,
                 peer -> peer.setup(Purpose.MESSAGES, hello("c"))
@@ -169,7 +169,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoWasRefusedAndGoesOnIsCutOff() throws IOException {
+    void aPeerThatWasRefusedAndGoesOnIsCutOff() throws IOException {
         Hello foreign = hello("c").toBuilder().setClusterId("other").build();
         expect(Kind.MESSAGE, peer -> {
             peer.setup(Purpose.MESSAGES, foreign);
@@ -181,7 +181,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoSpeaksInAnothersNameIsCutOff() throws IOException {
+    void aPeerThatSpeaksInAnothersNameIsCutOff() throws IOException {
         expect(Kind.MESSAGE, peer -> welcomed(peer, "c").channel(3, batch(message("a", "b", MessageType.MSG_APPEND))));
         assertThat(log.containing("a message from 'a' on the connection of 'c'"))
                 .hasSize(1);
@@ -189,13 +189,13 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoSpeaksToAnotherIsCutOff() throws IOException {
+    void aPeerThatSpeaksToAnotherIsCutOff() throws IOException {
         expect(Kind.MESSAGE, peer -> welcomed(peer, "c").channel(3, batch(message("c", "a", MessageType.MSG_APPEND))));
         assertThat(b.ear().messages()).isEmpty();
     }
 
     @Test
-    void whoSendsWhatANodeSaysToItselfIsCutOff() throws IOException {
+    void aPeerThatSendsWhatANodeSaysToItselfIsCutOff() throws IOException {
         expect(Kind.MESSAGE, peer -> welcomed(peer, "c").channel(3, batch(message("c", "b", MessageType.MSG_HUP))));
         expect(
                 Kind.MESSAGE,
@@ -205,12 +205,12 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoSendsAnUndecodablePayloadIsCutOff() throws IOException {
+    void aPeerThatSendsAnUndecodablePayloadIsCutOff() throws IOException {
         expect(Kind.PAYLOAD, peer -> welcomed(peer, "c").channel(3, Unpooled.wrappedBuffer(new byte[] {5, 1, 2})));
     }
 
     @Test
-    void whoOpensAThirdChannelIsCutOff() throws IOException {
+    void aPeerThatOpensAThirdChannelIsCutOff() throws IOException {
         expect(
                 Kind.MESSAGE,
                 peer -> welcomed(peer, "c")
@@ -221,7 +221,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoOpensAChannelForRequestsAloneIsCutOff() throws IOException {
+    void aPeerThatOpensAChannelForRequestsAloneIsCutOff() throws IOException {
         expect(Kind.MESSAGE, peer -> {
             peer.setup(Purpose.REQUESTS, hello("c")).askForVerdict();
             peer.channel(3, batch(message("c", "b", MessageType.MSG_APPEND)));
@@ -229,7 +229,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoComesInCrowdsFindsTheLimit() throws IOException {
+    void connectionsBeyondTheLimitAreRefusedAndLoggedOnce() throws IOException {
         hurry();
         List<RawPeer> crowd = new ArrayList<>();
         for (int i = 0; i < MAX_CONNECTIONS; i++) {
@@ -247,7 +247,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void isLoggedOnceAMinuteForEachKind() throws IOException {
+    void repeatedHostileInputOfOneKindIsLoggedOnce() throws IOException {
         for (int i = 0; i < 30; i++) {
             expect(Kind.PAYLOAD, peer -> welcomed(peer, "c").channel(3, Unpooled.wrappedBuffer(new byte[] {5, 1, 2})));
         }

@@ -66,7 +66,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
-    void afterMessagesRequestsAndASnapshot() throws Exception {
+    void nothingLeaksAfterMessagesRequestsAndASnapshot() throws Exception {
         String address;
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
@@ -98,7 +98,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
-    void afterAPeerThatReadNothing() {
+    void nothingLeaksAfterAPeerThatReadNothing() {
         CountDownLatch stall = new CountDownLatch(1);
         Cluster cluster = new Cluster();
         TransportNode a = cluster.start("a");
@@ -127,7 +127,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
-    void afterRequestsThatNobodyAnswers() {
+    void nothingLeaksAfterRequestsThatNobodyAnswers() {
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");
@@ -143,7 +143,7 @@ public class NothingIsLeftTest {
 
     /** A caller sends its first request right behind its SETUP frame. RSocket reads no further once it has refused that frame. */
     @Test
-    void afterACallerWhoseCertificateNamesAnother(@TempDir Path directory) {
+    void nothingLeaksAfterACallerWhoseCertificateNamesAnother(@TempDir Path directory) {
         TestCertificates authority = new TestCertificates(directory, "ours");
         try (Cluster left = new Cluster(Cluster.PATIENT.withTls(authority.issue("a", "another")));
                 Cluster right = new Cluster(Cluster.PATIENT.withTls(authority.issue("b", "b")))) {
@@ -155,7 +155,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
-    void afterFramesBehindAFirstOneThatIsRefused() throws IOException {
+    void nothingLeaksAfterFramesBehindARefusedFirstFrame() throws IOException {
         byte[] cancel = {0, 0, 6, 0, 0, 0, 1, 0x24, 0};
         try (Cluster cluster = new Cluster();
                 RawPeer peer = new RawPeer(cluster.start("a").address())) {
@@ -168,7 +168,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
-    void afterADialThatIsCancelledWhileItsSetupFrameLeaves() {
+    void nothingLeaksAfterADialThatIsCancelledWhileItsSetupFrameLeaves() {
         try (SocketPair pair = new SocketPair(FrameGuard.ofDialled())) {
             BaseSubscriber<RSocket> dial = new BaseSubscriber<>() {};
             DuplexConnection cancelling = (DuplexConnection) Proxy.newProxyInstance(
@@ -192,7 +192,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
-    void afterAStartThatWasRefused() {
+    void nothingLeaksAfterAStartThatWasRefused() {
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
             RSocketTransport late = new RSocketTransport();
@@ -203,7 +203,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
-    void ofOneThatWasNeverStartedThereNeverWasAnything() {
+    void aTransportThatWasNeverStartedHasNoThreads() {
         RSocketTransport inert = new RSocketTransport();
         inert.peers(TransportNode.GROUP, List.of(TransportNode.member("b", "127.0.0.1:1")));
 

@@ -45,7 +45,7 @@ class OldTlsTest {
     }
 
     @Test
-    void theSameGreetingOf12IsAnswered() throws IOException {
+    void aClientHelloOfTls12IsAnswered() throws IOException {
         try (Cluster cluster = cluster()) {
             TransportNode a = cluster.start("a");
 

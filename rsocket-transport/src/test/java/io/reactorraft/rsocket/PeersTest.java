@@ -42,7 +42,7 @@ class PeersTest {
     }
 
     @Test
-    void thatCannotBeReachedForAnHourCostOneDialASecondAtMostAndOneLineAMinute() {
+    void anHourOfBackoffWaitsUpToASecondEachTimeAndLogsOneLineAMinute() {
         Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), new SplittableRandom(5));
         AtomicLong nanos = new AtomicLong();
         QuietLog quiet = new QuietLog(LoggerFactory.getLogger("io.reactorraft.rsocket"), nanos::get);
@@ -62,7 +62,7 @@ class PeersTest {
     }
 
     @Test
-    void thatRefuseUsAreAskedLessOftenAndAgainSoonOnceTheyAreBack() {
+    void theBackoffGrowsToFiveSecondsAfterRefusalsAndIsShortAfterAReset() {
         Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), new SplittableRandom(5));
         for (int i = 0; i < 20; i++) {
             assertThat(backoff.next(true)).isBetween(50L, 5_000L);
@@ -76,7 +76,7 @@ class PeersTest {
 
     /** Else the first handshake would not tell which process calls, and a cloned disk would pass for the original. */
     @Test
-    void areDialledOnceTheGroupThatNamesThemHasJoined() throws InterruptedException {
+    void peersAreDialledOnceTheGroupThatNamesThemHasJoined() throws InterruptedException {
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");
@@ -99,7 +99,7 @@ class PeersTest {
     }
 
     @Test
-    void stayAtTheAddressThatWorkedUntilItFails() {
+    void peersStayAtTheAddressThatWorkedUntilItFails() {
         Addresses addresses = new Addresses();
         assertThat(addresses.current()).isNull();
         assertThat(addresses.name(List.of("one:1", "two:2", "three:3"))).isTrue();
@@ -123,7 +123,7 @@ class PeersTest {
     }
 
     @Test
-    void whoseAddressIsChangedAreFoundThereBeforeTheOldConnectionIsLetGoOf() {
+    void aMovedPeerIsReachedAtItsNewAddressBeforeTheOldConnectionCloses() {
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");
@@ -167,7 +167,7 @@ class PeersTest {
     }
 
     @Test
-    void whoAcceptAndHangUpAtOnceAreDialledLessAndLessOften() throws Exception {
+    void peersThatAcceptAndHangUpAtOnceAreDialledLessAndLessOften() throws Exception {
         try (Cluster cluster = new Cluster();
                 ServerSocket rude = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             TransportNode a = cluster.start("a");
@@ -189,7 +189,7 @@ class PeersTest {
     }
 
     @Test
-    void areMeasured() {
+    void theRoundTripAndTheClockSkewOfAPeerAreMeasured() {
         Map<Metric, Long> measured = new ConcurrentHashMap<>();
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
@@ -206,7 +206,7 @@ class PeersTest {
 
     /** Else an alert on it would never end. */
     @Test
-    void leaveNoClockBehindOnceTheyAreRemoved() {
+    void theClockSkewOfARemovedPeerIsResetToZero() {
         Map<Metric, Long> measured = new ConcurrentHashMap<>();
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
@@ -224,7 +224,7 @@ class PeersTest {
     }
 
     @Test
-    void areForgottenByTheMetricsOnceTheyAreRemoved() {
+    void peersAreForgottenByTheMetricsOnceTheyAreRemoved() {
         Map<String, String> forgotten = new ConcurrentHashMap<>();
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
@@ -248,7 +248,7 @@ class PeersTest {
     }
 
     @Test
-    void whoseClocksAreOffAreKnownByIt() {
+    void theClockSkewOfAPeerIsEstimatedWithAllowanceForTheRoundTrip() {
         PeerHealth health = new PeerHealth();
         ProbeReply ahead = ProbeReply.newBuilder().setTimeMillis(105_000).build();
         ProbeReply near = ProbeReply.newBuilder().setTimeMillis(100_400).build();

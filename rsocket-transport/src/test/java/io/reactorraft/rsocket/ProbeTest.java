@@ -39,7 +39,7 @@ class ProbeTest {
     }
 
     @Test
-    void aPortIsLookedAtAgainOnceItMayBeFree() throws IOException {
+    void aPortIsProbedAgainOnceItMayBeFree() throws IOException {
         String address;
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + taken.getLocalPort();

@@ -32,7 +32,7 @@ class RedialTest {
     }
 
     @Test
-    void isDialledAtOnceWhenItDialsUs() {
+    void aLostPeerIsDialledAtOnceWhenItDialsUs() {
         try (Cluster patient = new Cluster(REDIALS_NEVER);
                 Cluster usual = new Cluster()) {
             TransportNode a = patient.start("a");
@@ -49,7 +49,7 @@ class RedialTest {
     }
 
     @Test
-    void isForgottenByItsOldConnectionWhenItComesBackUnderANewBootId() {
+    void theOldConnectionIsDroppedWhenAPeerComesBackWithANewBootId() {
         try (Cluster cluster = new Cluster(REDIALS_NEVER)) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");
@@ -73,7 +73,7 @@ class RedialTest {
     }
 
     @Test
-    void isFoundOutWhenItHangsThoughItsConnectionsStand() {
+    void aHangingPeerIsDetectedThoughItsConnectionsStayOpen() {
         CountDownLatch hang = new CountDownLatch(1);
         try (LogCapture reactor = LogCapture.of("reactor.core");
                 Cluster cluster = new Cluster(RSocketTransportConfig.defaults()
@@ -106,7 +106,7 @@ class RedialTest {
     }
 
     @Test
-    void isReachedAtTheSecondOfItsAddressesWhereTheFirstIsDead() {
+    void aPeerIsReachedAtTheSecondOfItsAddressesWhereTheFirstIsDead() {
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");
@@ -123,7 +123,7 @@ class RedialTest {
     }
 
     @Test
-    void isSaidToBeLostAndFoundOnceEachAndCountedAsUpOrDown() {
+    void theLossAndReturnOfAPeerAreLoggedOnceEachAndShownInTheMetric() {
         ConcurrentLinkedQueue<Long> up = new ConcurrentLinkedQueue<>();
         try (TcpProxy proxy = new TcpProxy(RSocketTransportTest.freeAddress());
                 Cluster cluster = new Cluster()) {
@@ -150,7 +150,7 @@ class RedialTest {
     }
 
     @Test
-    void isWarnedOfWhenItIsAwayAndNotWhenItsConnectionClosesInOrder() {
+    void anAbsentPeerCausesAWarningAndAnOrderlyCloseDoesNot() {
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
             TransportNode b = cluster.start("b");
@@ -169,7 +169,7 @@ class RedialTest {
     }
 
     @Test
-    void isReportedButNotOnceForEachMessage() {
+    void anUnreachablePeerIsReportedButNotOnceForEachMessage() {
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
             Member nobody = TransportNode.member("b", RSocketTransportTest.freeAddress());

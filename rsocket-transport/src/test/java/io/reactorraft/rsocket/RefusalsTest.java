@@ -54,7 +54,7 @@ class RefusalsTest {
     }
 
     @Test
-    void isToldOnceBySideAndVerdictHoweverOftenItIsDialled() {
+    void aRefusalIsLoggedOnceOnEachSideHoweverOftenThePeerIsDialled() {
         TransportNode a = cluster.start("a");
         TransportNode foreign = cluster.start(of("other", 0, "b"), RSocketTransportTest.freeAddress());
         AtomicInteger dials = new AtomicInteger();
@@ -75,7 +75,7 @@ class RefusalsTest {
     }
 
     @Test
-    void namesAPeerAsItsIdIsWritten() {
+    void aRefusalNamesAPeerAsItsIdIsWritten() {
         TransportNode a = cluster.start("a");
         TransportNode foreign = cluster.start(of("other", 0, "b%s"), RSocketTransportTest.freeAddress());
 
@@ -86,7 +86,7 @@ class RefusalsTest {
     }
 
     @Test
-    void keepsGenerationsApart() {
+    void membersOfDifferentGenerationsRefuseEachOther() {
         TransportNode a = cluster.start("a");
         TransportNode later = cluster.start(of("cluster", 1, "b"), RSocketTransportTest.freeAddress());
 
@@ -101,7 +101,7 @@ class RefusalsTest {
     }
 
     @Test
-    void withoutAVerdictThatLastsIsToldOfOnceAndSoIsItsEnd() {
+    void aLongWaitForAVerdictAndItsEndAreLoggedOnceEach() {
         TransportNode a = cluster.start("a");
         TransportNode b = cluster.start("b");
         b.ear().judging(peer -> NOT_YET);
@@ -127,7 +127,7 @@ class RefusalsTest {
 
     /** Or one that fails again and again before it has read its log back would never be told of. */
     @Test
-    void isStillWithoutAVerdictWhileThePeerIsDown() {
+    void theWaitForAVerdictGoesOnWhileThePeerIsDown() {
         TransportNode a = cluster.start("a");
         TransportNode b = cluster.start("b");
         b.ear().judging(peer -> NOT_YET);
@@ -145,7 +145,7 @@ class RefusalsTest {
 
     /** Anybody may call, and then have no verdict for ever. */
     @Test
-    void byAStrangerWithoutAVerdictIsNotToldOf() {
+    void theWaitForAStrangersVerdictIsNotLogged() {
         TransportNode a = cluster.start("a");
         TransportNode stranger = cluster.start("stranger");
         AtomicBoolean undecided = new AtomicBoolean();
@@ -175,7 +175,7 @@ class RefusalsTest {
     }
 
     @Test
-    void ofARemovedMemberIsNoWarningOnEitherSide() {
+    void theRefusalOfARemovedMemberIsNoWarningOnEitherSide() {
         TransportNode a = cluster.start("a");
         TransportNode b = cluster.start("b");
         a.peers(a, b); // b names nobody, and calls back
@@ -191,7 +191,7 @@ class RefusalsTest {
 
     /** Another disk may have the id of a removed one by then, and must not get the credit for what that one acknowledges. */
     @Test
-    void byOneGroupEndsWhatItHearsThoughTheConnectionStays() throws InterruptedException {
+    void aGroupThatRefusesAPeerGetsNoMessagesFromItThoughTheConnectionStays() throws InterruptedException {
         TransportNode a = cluster.start("a");
         TransportNode b = cluster.start("b");
         RecordingReceiver second = new RecordingReceiver();
@@ -234,7 +234,7 @@ class RefusalsTest {
 
     /** The verdict is on its way when the members change, and those who are connected are judged without it. */
     @Test
-    void comesAboutThoughTheMembersChangeWhileTheCallerIsJudged() {
+    void aCallerIsRefusedIfTheMembersChangeWhileItIsJudged() {
         TransportNode a = cluster.start("a");
         TransportNode b = cluster.start("b");
         changesItsMindAtTheFirst(b);
@@ -245,7 +245,7 @@ class RefusalsTest {
     }
 
     @Test
-    void comesAboutThoughTheMembersChangeWhileTheOneWhoAnswersIsJudged() {
+    void anAnsweringPeerIsRefusedIfTheMembersChangeWhileItIsJudged() {
         TransportNode a = cluster.start("a");
         TransportNode b = cluster.start("b");
         changesItsMindAtTheFirst(a);
@@ -284,7 +284,7 @@ class RefusalsTest {
 
     /** Or one that is wiped would take the calls of those who refuse it for a welcome. */
     @Test
-    void isNoMeetingForTheOneWhoWasDialledEither() {
+    void aDialledPeerDoesNotCountACallerThatRefusesItAsMet() {
         TransportNode a = cluster.start("a");
         TransportNode b = cluster.start("b");
         a.ear().judging(peer -> WIPED);
@@ -300,7 +300,7 @@ class RefusalsTest {
     }
 
     @Test
-    void meetsWhoeverTookThePortOfAnotherMember() {
+    void aNodeThatTookThePortOfAnotherMemberIsRefused() {
         TransportNode a = cluster.start("a");
         TransportNode c = cluster.start("c");
         Member b = TransportNode.member("b", c.address());
@@ -316,7 +316,7 @@ class RefusalsTest {
     }
 
     @Test
-    void neverComesAboutWhereSomethingElseAnswers() throws IOException {
+    void aPortWhereAnotherProgramAnswersIsLoggedOnceAsNotConnected() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Cluster hasty = new Cluster(RSocketTransportConfig.defaults()
                     .withHandshakeTimeout(Duration.ofMillis(50))
@@ -339,7 +339,7 @@ class RefusalsTest {
     }
 
     @Test
-    void meansThatARequestWasNotSent() {
+    void aRefusalMeansThatARequestWasNotSent() {
         TransportNode a = cluster.start("a");
         TransportNode foreign = cluster.start(of("other", 0, "b"), RSocketTransportTest.freeAddress());
 
@@ -353,7 +353,7 @@ class RefusalsTest {
 
     /** Else a node would believe of itself what it has against others. */
     @Test
-    void isTheirsOnlyWhereTheyRefuse() {
+    void aFailedRequestCarriesARefusalOnlyIfThePeerRefused() {
         TransportNode a = cluster.start("a");
         TransportNode b = cluster.start("b");
         b.ear().answering(Mono::just);
@@ -374,7 +374,7 @@ class RefusalsTest {
 
     /** Else a leader would take a new member that has yet to read who leads for one that nobody reaches. */
     @Test
-    void isWhatARequestToAPeerMeetsThatRefusesTheLinkToo() {
+    void aRequestToAPeerThatRefusesTheLinkFailsWithTheRefusal() {
         TransportNode a = cluster.start("a");
         TransportNode b = cluster.start("b");
         b.ear().answering(Mono::just);

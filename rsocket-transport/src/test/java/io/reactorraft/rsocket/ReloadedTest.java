@@ -31,7 +31,7 @@ class ReloadedTest {
     });
 
     @Test
-    void aSourceThatFailsForAWhileIsLookedAtAgain() {
+    void aSourceThatFailsForAWhileIsReadAgain() {
         versions.addAll(List.of("old", FAILS, FAILS, "new"));
         reloaded.first().block();
         reloaded.look();

@@ -46,7 +46,7 @@ class RequestsTest {
     }
 
     @Test
-    void withoutAnAnswerInTimeMayHaveBeenCarriedOut() {
+    void aRequestWithoutAnAnswerInTimeMayHaveBeenCarriedOut() {
         TransportNode c = hasty.start("c");
         Cluster.introduce(c, b);
         b.ear().answering(body -> Mono.never());
@@ -64,7 +64,7 @@ class RequestsTest {
     }
 
     @Test
-    void aboveTheLimitOfThoseOutstandingWasNotSentAndTheOthersAreAnswered() {
+    void aRequestAboveTheLimitOfThoseOutstandingWasNotSentAndTheOthersAreAnswered() {
         Cluster.introduce(a, b);
         Sinks.One<ByteBuffer> answer = Sinks.one();
         AtomicInteger asked = new AtomicInteger();
@@ -91,7 +91,7 @@ class RequestsTest {
 
     /** Else a member that asks to be known elsewhere would be called back where it was. */
     @Test
-    void toAnAddressThatAPeerOnlyClaimsGoesThereAndNotWhereItIsConnected() {
+    void aRequestToAnAddressThatAPeerOnlyClaimsGoesThereAndNotWhereItIsConnected() {
         String claimed = RSocketTransportTest.freeAddress();
         TransportNode c = cluster.start(TransportNode.identity("c", claimed), RSocketTransportTest.freeAddress());
         c.ear().answering(Mono::just);
@@ -104,7 +104,7 @@ class RequestsTest {
     }
 
     @Test
-    void thatIsTooLargeWasNotSent() {
+    void aRequestThatIsTooLargeWasNotSent() {
         Cluster.introduce(a, b);
 
         assertThatThrownBy(() -> a.transport()
@@ -115,7 +115,7 @@ class RequestsTest {
     }
 
     @Test
-    void ofTheLargestSizeIsAnsweredInTheLargestSize() {
+    void aRequestOfTheLargestSizeIsAnsweredInTheLargestSize() {
         Cluster.introduce(a, b);
         b.ear().answering(body -> Mono.just(ByteBuffer.allocate(body.remaining())));
 
@@ -127,7 +127,7 @@ class RequestsTest {
     }
 
     @Test
-    void whoseAnswerIsTooLargeOrMissingFails() {
+    void aRequestWhoseAnswerIsTooLargeOrMissingFails() {
         Cluster.introduce(a, b);
         b.ear().answering(body -> Mono.just(ByteBuffer.allocate((2 << 20) + 1)));
         assertThatThrownBy(() -> a.request(b.address(), "?")).hasMessageContaining("more than maxMessageBytes=2097152");
@@ -144,7 +144,7 @@ class RequestsTest {
     }
 
     @Test
-    void toAPeerWhoIsNotConnectedWasNotSent() {
+    void aRequestToAPeerWhoIsNotConnectedWasNotSent() {
         Cluster.introduce(a, b);
         b.transport().close().block(Cluster.SOON);
         a.awaitUnreachable(b);
@@ -155,7 +155,7 @@ class RequestsTest {
     }
 
     @Test
-    void isNotSentWhileMuchWaitsThoughMessagesStillAre() {
+    void aRequestIsNotSentWhileMuchWaitsThoughMessagesStillAre() {
         CountDownLatch stall = new CountDownLatch(1);
         Cluster.introduce(a, b);
         b.ear().onMessage(message -> await(stall));
@@ -193,7 +193,7 @@ class RequestsTest {
     }
 
     @Test
-    void toStrangersIsLimitedInNumber() {
+    void requestsToStrangersAreLimitedInNumber() {
         TransportNode c = cluster.start("c");
         b.ear().answering(body -> Mono.never());
         List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -218,7 +218,7 @@ class RequestsTest {
     }
 
     @Test
-    void leavesTheConnectionAsItWasWhenItIsCancelled() {
+    void cancelledRequestsLeaveTheConnectionUsable() {
         Cluster.introduce(a, b);
         b.ear().answering(body -> Mono.never());
         for (int i = 0; i < 5 * MAX_CONCURRENT; i++) {

@@ -96,7 +96,7 @@ class ServiceCertificateTest {
     }
 
     @Test
-    void itsInstancesFormAGroupAndThoseOfAnotherServiceStayOut() {
+    void instancesOfOneServiceFormAGroupAndThoseOfAnotherServiceStayOut() {
         TestCertificates authority = new TestCertificates(directory, "ours");
         TlsFiles ours = authority.issue("ours", SERVICE);
         RaftNode<Void, Void> founder = start(ours);

@@ -57,7 +57,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void isReadOnlyAsFastAsItIsMadeDurableAndMessagesPassItMeanwhile() {
+    void aSnapshotIsReadOnlyAsFastAsItIsMadeDurableAndMessagesPassItMeanwhile() {
         hurry();
         Cluster.introduce(a, b);
         AtomicInteger read = new AtomicInteger();
@@ -87,7 +87,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void doesNotFailWhileAnythingMoves() {
+    void aSnapshotDoesNotFailWhileAnythingMoves() {
         hurry();
         Cluster.introduce(a, b);
         Flux<ByteBuffer> slow = Flux.range(0, 12)
@@ -102,7 +102,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void isGivenUpWhenItsSenderCancels() {
+    void aSnapshotIsGivenUpWhenItsSenderCancels() {
         Cluster.introduce(a, b);
         CountDownLatch cancelled = new CountDownLatch(1);
 
@@ -124,7 +124,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void breaksWhenItsReceiverIsCutOff() {
+    void aSnapshotBreaksWhenItsReceiverIsCutOff() {
         TcpProxy proxy = new TcpProxy(RSocketTransportTest.freeAddress());
         a = hasty.start("a");
         b = hasty.start(TransportNode.identity("b", proxy.address()), proxy.target())
@@ -147,7 +147,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void mayBeEmptyAndMustNotHaveABufferAboveTheLimit() {
+    void aSnapshotMayBeEmptyAndMustNotHaveABufferAboveTheLimit() {
         Cluster.introduce(a, b);
 
         a.transport().sendSnapshot("b", SNAPSHOT, Flux.empty()).block(Cluster.SOON);
@@ -158,7 +158,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void ofAnUnknownGroupIsRefused() {
+    void aSnapshotOfAnUnknownGroupIsRefused() {
         Cluster.introduce(a, b);
 
         assertThatThrownBy(() -> a.transport()
@@ -171,7 +171,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void goesOnBehindTheLastChunkThatWasTakenWhenItsConnectionBreaks() {
+    void aSnapshotGoesOnBehindTheLastChunkThatWasTakenWhenItsConnectionBreaks() {
         Cluster.introduce(a, b);
         int buffers = 400;
         AtomicInteger subscriptions = new AtomicInteger();
@@ -192,7 +192,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void isGivenUpWhereItIsReadAgainAndAgainAndGetsNoFurther() {
+    void aSnapshotIsGivenUpWhereItIsReadAgainAndAgainAndGetsNoFurther() {
         RSocketTransportConfig hurried = Cluster.PATIENT.withRedialDelay(Duration.ofMillis(5), Duration.ofMillis(20));
         try (Cluster patient = new Cluster(hurried);
                 TcpProxy proxy = new TcpProxy(RSocketTransportTest.freeAddress())) {
@@ -220,7 +220,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void beginsAnewWhereTheReceiverWasStartedAnew() {
+    void aSnapshotBeginsAnewWhereTheReceiverWasStartedAnew() {
         try (Cluster patient = new Cluster()) {
             TransportNode sender = patient.start("a");
             TransportNode receiver = patient.start("b");
@@ -240,7 +240,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void isFailedForItsReceiverWhenNobodyGoesOnWithIt() {
+    void aSnapshotFailsAtItsReceiverIfTheSenderDoesNotResumeIt() {
         hurry();
         Cluster.introduce(a, b);
         Sinks.One<Throwable> failure = Sinks.one();
@@ -264,7 +264,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void isFailedForBothSidesAtOnceWhereItsContentCannotBeRead() {
+    void aSnapshotIsFailedForBothSidesAtOnceWhereItsContentCannotBeRead() {
         Cluster.introduce(a, b);
         Sinks.One<Throwable> failure = Sinks.one();
         b.ear().onSnapshotError(failure::tryEmitValue);
@@ -285,7 +285,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void arrivesAsItWasEmittedThoughItsBuffersAreLarge() {
+    void aSnapshotArrivesAsItWasEmittedThoughItsBuffersAreLarge() {
         Cluster.introduce(a, b);
         SplittableRandom random = new SplittableRandom(3);
         List<byte[]> buffers = new ArrayList<>();
@@ -304,7 +304,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void travelsInChunksThatAreNumberedAndCheckedAndALargeBufferInPieces() {
+    void aSnapshotTravelsInChunksThatAreNumberedAndCheckedAndALargeBufferInPieces() {
         Flux<ByteBuffer> buffers =
                 Flux.just(ByteBuffer.allocate(3), ByteBuffer.allocate(0), ByteBuffer.allocate(150_000));
 
@@ -324,7 +324,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void hasNoChunkTakenThatIsTornOrChanged() {
+    void aTruncatedOrChangedChunkIsRefused() {
         byte[] whole = new Chunk(5, false, List.of(new Chunk.Piece(ByteBuffer.allocate(20), false)))
                 .encode()
                 .array();

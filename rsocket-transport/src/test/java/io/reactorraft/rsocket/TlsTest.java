@@ -78,7 +78,7 @@ class TlsTest {
     }
 
     @Test
-    void aCertificateMayNameTheHostInstead() {
+    void aCertificateMayNameTheHostInsteadOfTheId() {
         TransportNode a = start("a", authority.issue("a", "127.0.0.1"));
         TransportNode b = start("b", authority.issue("b", "127.0.0.1"));
 
@@ -86,7 +86,7 @@ class TlsTest {
     }
 
     @Test
-    void whoShowsTheCertificateOfAnotherIsNotTakenForIt() {
+    void aPeerThatShowsAnotherMembersCertificateIsRefused() {
         TransportNode a = start("a", authority.issue("a", "a"));
         TransportNode thief = start("b", authority.issue("c", "c"));
         a.peers(a, thief);
@@ -102,7 +102,7 @@ class TlsTest {
     }
 
     @Test
-    void whoOnlyAnswersWithTheCertificateOfAnotherIsNotSpokenTo() {
+    void aPeerThatAnswersWithAnotherMembersCertificateGetsNoMessages() {
         TransportNode a = start("a", authority.issue("a", "a"));
         TransportNode thief = start("b", authority.issue("c", "c"));
         a.peers(a, thief);
@@ -138,7 +138,7 @@ class TlsTest {
     }
 
     @Test
-    void whoSpeaksPlainTextOrIsVouchedForByAnotherAuthorityGetsNowhere() throws IOException {
+    void aPeerWithoutTlsOrWithACertificateOfAnotherAuthorityIsRefused() throws IOException {
         TransportNode a = start("a", authority.issue("a", "a"));
         TestCertificates others = new TestCertificates(directory, "theirs");
         TlsFiles foreign = others.issue("b", "b");

@@ -43,7 +43,7 @@ class WallClockTest {
 
     /** The answer takes long enough for several looks at whether the other side lives. */
     @Test
-    void andOutlivesOneThatIsSetAnHourAheadOrBack() {
+    void aConnectionSurvivesAWallClockThatIsSetAheadOrBack() {
         RSocketTransportConfig config = Cluster.PATIENT.withKeepAlive(Duration.ofSeconds(1), Duration.ofSeconds(40));
         try (Cluster cluster = new Cluster(config)) {
             TransportNode a = cluster.start("a");
@@ -60,7 +60,7 @@ class WallClockTest {
     }
 
     @Test
-    void andASilentDiallerIsGivenUpWhileTheClockIsSetBackAgainAndAgain() throws IOException {
+    void aSilentDiallerIsGivenUpWhileTheClockIsSetBackAgainAndAgain() throws IOException {
         try (Cluster cluster = new Cluster()) {
             TransportNode b = cluster.start("b");
             Disposable backwards =

@@ -236,7 +236,7 @@ class FirstStatesTest {
     }
 
     @Test
-    void soHasTheFirstStateMachineOfAGroupThatOnlyElectedLeaders() {
+    void aStateMachineThatIsAddedToAGroupThatOnlyElectedLeadersAppliesTheLogOnce() {
         ALL.forEach(id -> cluster.electOnly(id, true));
         cluster.started().pass(SECOND);
         ALL.forEach(id -> Told.of(cluster.node(id).snapshot()).after(cluster).value());

@@ -148,7 +148,7 @@ class HangingNodeTest {
     }
 
     @Test
-    void everythingAtOnceDoesNotHoldTheStop() {
+    void aStopEndsInTimeThoughStateMachineSubscriberAndLogAllHang() {
         RealNode<String, Long> real = new RealNode<>(hangingMachine(), RealNode.quick());
         start(real.node);
         onceItLeads(real.node.propose("never")).subscribe(each -> {}, error -> {});

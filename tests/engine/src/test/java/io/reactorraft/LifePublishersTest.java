@@ -56,7 +56,7 @@ class LifePublishersTest {
     }
 
     @Test
-    void whoStartsANodeThatHasEndedIsToldSo() {
+    void startingANodeThatHasEndedFailsWithStopped() {
         RaftNode<String, Long> node = cluster.create("n1");
         Publisher<Void> start = node.start();
         liveAndEnd(node);
@@ -68,7 +68,7 @@ class LifePublishersTest {
 
     @ParameterizedTest
     @MethodSource("events")
-    void whoLeavesChangesNothingForTheOthers(Asks asks) {
+    void aSubscriberThatCancelsChangesNothingForTheOthers(Asks asks) {
         RaftNode<String, Long> node = cluster.create("n1");
         Publisher<?> event = asks.apply(node);
         StepVerifier stays = recorder(event);
@@ -148,7 +148,7 @@ class LifePublishersTest {
     }
 
     @Test
-    void whoLeavesAStartOrAStopDoesNotUndoIt() {
+    void cancellingAStartOrAStopDoesNotUndoIt() {
         RaftNode<String, Long> node = cluster.create("n1");
         StepVerifier.create(node.start()).thenCancel().verify();
         StepVerifier.create(node.ready())

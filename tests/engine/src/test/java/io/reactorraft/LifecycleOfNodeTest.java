@@ -146,7 +146,7 @@ class LifecycleOfNodeTest {
     }
 
     @Test
-    void oneAloneHasNobodyToHandOverToAndStopsAtOnce() {
+    void aSoleMemberStopsAtOnceWithoutAHandover() {
         VirtualCluster cluster = new VirtualCluster(109, 1).started();
         cluster.pass(SECOND);
         Told<Void> stop = Told.of(cluster.node("n1").stop());
@@ -157,7 +157,7 @@ class LifecycleOfNodeTest {
     /** A program may close a log of its own before it stops the node. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void oneThatHasEndedLeadsNobody(boolean closesLogFirst) {
+    void aNodeThatHasEndedShowsItselfAsAFollowerWithoutALeader(boolean closesLogFirst) {
         VirtualCluster cluster = new VirtualCluster(107, 1).started();
         if (closesLogFirst) {
             cluster.log("n1").close().subscribe();
@@ -198,7 +198,7 @@ class LifecycleOfNodeTest {
     }
 
     @Test
-    void whoComesLateIsToldTheSame() {
+    void aLateSubscriberLearnsThatTheNodeWasReadyAndHasStopped() {
         VirtualCluster cluster = new VirtualCluster(105, 1).started();
         RaftNode<String, Long> node = cluster.node("n1");
         cluster.pass(SECOND);

@@ -36,14 +36,14 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 class ManyGroupsTest {
 
     @Test
-    void twelveDoNotNoticeEachOther() {
+    void twelveGroupsDoNotDisturbEachOther() {
         new Simulated(1, 12).run();
     }
 
     @Tag("campaign")
     @ParameterizedTest
     @MethodSource("seeds")
-    void fiftyDoNotNoticeEachOther(long seed) {
+    void fiftyGroupsDoNotDisturbEachOther(long seed) {
         new Simulated(seed, 50).run();
     }
 

@@ -69,7 +69,7 @@ class PartsTest {
     }
 
     @Test
-    void eachAppliesItsOwnCommandsOnAllMembers() {
+    void eachStateMachineAppliesItsOwnCommandsOnAllMembers() {
         VirtualCluster cluster = withPart(1, 3);
         ALL.forEach(id -> {
             write(cluster, id, "write " + id);
@@ -105,7 +105,7 @@ class PartsTest {
     }
 
     @Test
-    void oneSnapshotHoldsAll() {
+    void oneSnapshotHoldsAllStateMachinesAndSessions() {
         VirtualCluster cluster = withPart(3, 1);
         Told.of(locks(cluster, "n1").session()).after(cluster).value();
         for (String number : List.of("1", "2")) {
@@ -124,7 +124,7 @@ class PartsTest {
 
     /** So members go back to an earlier release until the group begins with the part. */
     @Test
-    void untilThenAGroupWritesTheSameBytesAsWithoutParts() {
+    void aPartThatHasNotBegunDoesNotChangeTheSnapshot() {
         SnapshotMetadata without = new ReplicatedState(Machines.of(new Journal("n1")))
                 .capture("default")
                 .metadata();
@@ -261,7 +261,7 @@ class PartsTest {
     /** With a snapshot from before the part, from behind its first command, or none at all. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void whereOneFailsAllHaltAndAllBecomeWhatTheyWere(int snapshot) {
+    void aFailureOfOneStateMachineHaltsAllAndASkipRestoresAll(int snapshot) {
         VirtualCluster cluster = new VirtualCluster(8, 3);
         cluster.network.askPeers();
         cluster.started();
@@ -297,7 +297,7 @@ class PartsTest {
     }
 
     @Test
-    void allAreToldThatTheGroupBeginsAnew() {
+    void allStateMachinesAreToldThatTheGroupBeginsAnew() {
         VirtualCluster cluster = withPart(9, 3);
         lock(cluster, "n1", "l1");
         cluster.pass(SECOND);
@@ -311,7 +311,7 @@ class PartsTest {
     }
 
     @Test
-    void allAreToldThatTheTimeIsSetBack() {
+    void allStateMachinesAreToldThatTheTimeIsSetBack() {
         VirtualCluster cluster = withPart(10, 3);
         ALL.forEach(id -> cluster.clock(id, Duration.ofHours(1)));
         lock(cluster, "n1", "l1");

@@ -70,7 +70,7 @@ class PublishersTest {
 
     @ParameterizedTest
     @MethodSource("publishers")
-    void whoLeavesAtOnceIsForgottenAndTheNodeGoesOn(Asks asks) {
+    void aSubscriberThatCancelsAtOnceIsForgottenAndTheNodeGoesOn(Asks asks) {
         VirtualCluster cluster = new VirtualCluster(143, 1)
                 .config(RaftConfig.defaults().withMaxPendingProposals(3))
                 .started();
@@ -87,7 +87,7 @@ class PublishersTest {
 
     @ParameterizedTest
     @MethodSource("publishers")
-    void onANodeThatEndedOrNeverBeganItIsRefused(Asks asks) {
+    void aRequestToANodeThatHasEndedOrNeverStartedIsRefused(Asks asks) {
         VirtualCluster cluster = new VirtualCluster(144, 1);
         RaftNode<String, Long> node = cluster.create("n1");
         StepVerifier.create(asks.apply(node))

@@ -107,7 +107,7 @@ class RestoringStateMachineTest {
 
     @ParameterizedTest
     @EnumSource
-    void itMayReadInAnyWayAndBlockMeanwhile(Reading reading) {
+    void aRestoreMayReadInAnyWayAndBlockMeanwhile(Reading reading) {
         Numbers machine = new Numbers(reading.way);
         assertThat(StateMachineTrial.restore(machine, snapshot(1_000))).isNull();
         assertThat(machine.all).hasSize(1_000).startsWith(0L, 1L, 2L).endsWith(999L);
@@ -115,13 +115,13 @@ class RestoringStateMachineTest {
 
     @ParameterizedTest
     @EnumSource
-    void itMustNotLeaveAnythingUnread(Leaving leaving) {
+    void aRestoreMustNotLeaveAnythingUnread(Leaving leaving) {
         assertThat(StateMachineTrial.restore(new Numbers(leaving.way), snapshot(2)))
                 .hasMessageContaining("did not read the snapshot to its end");
     }
 
     @Test
-    void itNeedNotWaitForTheEndBehindTheLastBuffer() {
+    void aRestoreNeedNotWaitForTheEndBehindTheLastBuffer() {
         Numbers machine = new Numbers(Leaving.ALL_BUT_THE_FIRST.way);
         assertThat(StateMachineTrial.restore(machine, snapshot(1))).isNull();
         assertThat(machine.all).containsExactly(0L);

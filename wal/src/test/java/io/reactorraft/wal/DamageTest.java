@@ -168,7 +168,7 @@ class DamageTest {
     }
 
     @Test
-    void severalThatCrashesLeftHalfMadeArePassedOver() throws IOException {
+    void severalSegmentsThatCrashesLeftHalfMadeArePassedOver() throws IOException {
         Path queue = Objects.requireNonNull(segments.get(2).getParent());
         Files.write(queue.resolve(SegmentName.of(90)), new byte[100_000]);
         Files.write(queue.resolve(SegmentName.of(91)), new byte[100_000]);

@@ -81,7 +81,7 @@ class FullDiskTest {
     }
 
     @Test
-    void itGoesOnByItselfOnceThereIsRoom() throws Exception {
+    void theLogGoesOnByItselfOnceThereIsRoom() throws Exception {
         fillUp();
         disk.forgetFiles();
         disk.makeRoom();

@@ -58,7 +58,7 @@ class QueueInteropTest {
     }
 
     @Test
-    void chroniclesDumpPrintsIt() {
+    void chroniclesDumpPrintsTheLog() {
         ChronicleLogStore store = Logs.open(directory);
         Logs.append(store, Logs.entries(1, 3, 100));
         Logs.close(store);

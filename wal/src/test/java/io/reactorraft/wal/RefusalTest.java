@@ -151,7 +151,7 @@ class RefusalTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("refusals")
-    void isOneLineAndChangesNothing(String what, Kind kind, String place, String advice, Spoiling spoiling)
+    void aRefusalIsOneLineAndChangesNothing(String what, Kind kind, String place, String advice, Spoiling spoiling)
             throws IOException {
         List<Path> segments = write();
         Map<String, String> places = places(segments);

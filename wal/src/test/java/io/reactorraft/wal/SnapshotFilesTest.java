@@ -64,7 +64,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void whoStopsWaitingForTheEndLeavesNoThreadBehind() {
+    void aCancelledCloseLeavesNoThreadBehind() {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         GatedDisk gate = new GatedDisk();
         FileSnapshotStore store = open(SMALL, gate);
@@ -274,7 +274,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void questionsWaitInTheSameLine() {
+    void requestsForTheLatestSnapshotWaitInTheBoundedQueue() {
         GatedDisk gate = new GatedDisk();
         FileSnapshotStore store = open(SMALL.withMaxStreams(1).withMaxQueued(2), gate);
         gate.hold();
@@ -343,7 +343,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void oneThatGrowsBeyondItsRoomEndsBeforeTheDiskIsFullAndLeavesNothing() {
+    void aSnapshotThatGrowsBeyondItsRoomEndsBeforeTheDiskIsFullAndLeavesNothing() {
         FakeDisk disk = new FakeDisk();
         FileSnapshotStore store = open(SnapshotConfig.defaults(), disk);
         AtomicInteger taken = new AtomicInteger();

@@ -69,7 +69,7 @@ class AppendedProposalsTest {
     }
 
     @Test
-    void whomTheLogHasPassedLearnsThatTheOutcomeIsUnknown() {
+    void aProposalThatTheLogHasPassedHasAnUnknownOutcome() {
         append(2, 5, 1);
         append(2, 8, 1);
         append(4, 8, 1);

@@ -31,7 +31,7 @@ class PendingProposalTest {
             });
 
     @Test
-    void withdrawnBeforeTheAppendItIsNeverAppended() {
+    void aProposalThatIsWithdrawnBeforeTheAppendIsNeverAppended() {
         proposal.withdraw();
         assertThat(proposal.markAppended()).isFalse();
         assertThat(told).containsExactly("withdrawn");
@@ -47,7 +47,7 @@ class PendingProposalTest {
     }
 
     @Test
-    void whoLeftWhileTheLeaderWasAskedIsNotProposedAgain() {
+    void aProposalWithdrawnWhileTheLeaderWasAskedIsNotProposedAgain() {
         proposal.markAppended();
         proposal.withdraw();
         proposal.markNotAppended();

@@ -56,7 +56,7 @@ class LifecycleTest {
     /** Whoever comes first: the start gets ahead between any two steps of what ends it. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void endedAtTheMomentAtWhichItHasStartedItEndsAllTheSame(boolean failing) {
+    void aStopOrFailureThatRacesWithTheStartClosesTheNode(boolean failing) {
         for (int i = 0; i < RACES; i++) {
             Sinks.Empty<Void> opened = Sinks.empty();
             Lifecycle raced = lifecycle(opened.asMono(), Mono.empty());
@@ -106,7 +106,7 @@ class LifecycleTest {
     }
 
     @Test
-    void stoppedBeforeItWasStartedItIsClosedAndCannotStart() {
+    void aNodeThatIsStoppedBeforeItsStartIsClosedAndCannotStart() {
         StepVerifier.create(lifecycle.stop())
                 .then(ending::tryEmitEmpty)
                 .expectComplete()
@@ -126,7 +126,7 @@ class LifecycleTest {
     }
 
     @Test
-    void stoppedWhileItStartsItDoesNotWaitForTheStart() {
+    void aStopDuringTheStartDoesNotWaitForTheStart() {
         lifecycle.start().subscribe(nothing -> {}, error -> {});
         StepVerifier.create(lifecycle.stop())
                 .then(() -> assertThat(ends).hasValue(1))
@@ -142,7 +142,7 @@ class LifecycleTest {
     }
 
     @Test
-    void concurrentStopsEndItOnce() {
+    void concurrentStopsEndTheNodeOnce() {
         startNow();
         StepVerifier.create(Mono.when(lifecycle.stop(), lifecycle.stop(), lifecycle.stop()))
                 .then(ending::tryEmitEmpty)

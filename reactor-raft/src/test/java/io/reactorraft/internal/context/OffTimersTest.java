@@ -45,7 +45,7 @@ class OffTimersTest {
     }
 
     @Test
-    void theEndThatABlockedSignalThreadCannotTell() throws Exception {
+    void aStopBehindABlockedSignalThreadDoesNotCompleteOnATimerThread() throws Exception {
         started(Schedulers.fromExecutor(never -> {}))
                 .stop()
                 .doOnTerminate(this::note)
@@ -54,7 +54,7 @@ class OffTimersTest {
     }
 
     @Test
-    void aTimeOutAfterTheEnd() throws Exception {
+    void aSignalAfterTheEndDoesNotRunOnATimerThread() throws Exception {
         SerialQueue signals = new SerialQueue(Schedulers.immediate());
         signals.end(() -> {});
         RaftSchedulers.timers().schedule(() -> signals.post(this::note));
@@ -62,7 +62,7 @@ class OffTimersTest {
     }
 
     @Test
-    void lastWorkThatIsCancelled() throws Exception {
+    void lastWorkThatTimesOutIsNotCancelledOnATimerThread() throws Exception {
         LastWork work = new LastWork(started(Schedulers.immediate()), SHORT, RaftSchedulers.timers());
         work.add(() -> Mono.never().doOnCancel(this::note));
         work.thenStop().subscribe();

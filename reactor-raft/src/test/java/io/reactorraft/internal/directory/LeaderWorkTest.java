@@ -118,7 +118,7 @@ class LeaderWorkTest {
     }
 
     @Test
-    void whoComesLateBeginsAtOnceAndEverySubscriptionHasWorkOfItsOwn() {
+    void aLateSubscriberBeginsAtOnceAndEverySubscriptionHasWorkOfItsOwn() {
         show(2, Role.LEADER);
         Flux<Long> twice = work.whileLeader(this::endless);
         StepVerifier.create(Flux.merge(twice, twice))
@@ -183,7 +183,7 @@ class LeaderWorkTest {
     }
 
     @Test
-    void whoStopsCancelsTheWorkWhileItStillShowsItselfAsLeader() {
+    void aStopCancelsTheWorkWhileTheNodeStillShowsItselfAsLeader() {
         show(2, Role.LEADER);
         StepVerifier.create(work.whileLeader(this::endless))
                 .expectNext(2L)
@@ -213,7 +213,7 @@ class LeaderWorkTest {
     }
 
     @Test
-    void elsewhereItFailsAtOnceAndSaysWhereToGo() {
+    void leaderOnlyWorkFailsAtOnceOnAFollowerAndNamesTheLeader() {
         members.membersChanged(Roster.EMPTY.after(Genesis.entry(List.of(Member.voter("n2", "host2:7000")))));
         members.met(MemberProtos.toProto(
                 new Member("n2", "host2:7000", false, java.util.Map.of("http", "http://host2:8080"))));
@@ -241,7 +241,7 @@ class LeaderWorkTest {
     }
 
     @Test
-    void lostMidwayItIsCancelledAndItsOutcomeUnknown() {
+    void aLossOfLeadershipCancelsLeaderOnlyWorkWithAnUnknownOutcome() {
         show(2, Role.LEADER);
         StepVerifier.create(work.leaderOnly(leadership -> Mono.<Long>never().doOnCancel(() -> order.add("cancelled"))))
                 .expectSubscription()
@@ -252,7 +252,7 @@ class LeaderWorkTest {
     }
 
     @Test
-    void whoCancelsLeaderOnlyWorkCancelsIt() {
+    void aCancelOfTheSubscriberCancelsLeaderOnlyWork() {
         show(2, Role.LEADER);
         StepVerifier.create(work.leaderOnly(leadership -> Mono.<Long>never()
                         .doOnSubscribe(subscription -> order.add("begins"))

@@ -50,7 +50,7 @@ class MemberDirectoryTest {
     }
 
     @Test
-    void whoWasRemovedIsToldSoWhateverItsDiskUntilItIsAddedAgain() {
+    void aMemberThatWasRemovedIsToldSoWhateverItsDiskUntilItIsAddedAgain() {
         apply(List.of("n1", "n2"), member("n1", "disk 1"), member("n2", "disk a"));
         apply(List.of("n1"));
         assertThat(judge(member("n2", "disk a")))
@@ -70,7 +70,7 @@ class MemberDirectoryTest {
 
     /** Else it would refuse those who replaced their disks before its time, and nobody could send it what says so. */
     @Test
-    void whoHasNotReadThatItIsAMemberHasNothingAgainstAnybody() {
+    void aNodeRefusesNoPeerUntilItsLogMakesItAMember() {
         directory.met(member("n1", "disk 1b"));
         apply(List.of("n1", "n2"), member("n1", "disk 1"), member("n2", "disk a"));
         assertThat(directory.judge(member("n2", "disk b"), 7, true))
@@ -90,7 +90,7 @@ class MemberDirectoryTest {
 
     /** Others may have missed that the id was added again, with that very disk. */
     @Test
-    void onlyALeaderEndsOneWithANewDisk() {
+    void onlyALeadersRefusalEndsARemovedMemberWithANewDisk() {
         apply(List.of("n1", "n2"), member("n1", "disk 1"), member("n2", "disk a"));
         directory.met(member("n1", "disk 1"));
         apply(List.of("n1"));
@@ -105,7 +105,7 @@ class MemberDirectoryTest {
 
     /** A member that knows only the wish refuses nobody whom the others let in already. */
     @Test
-    void whoIsToComeBackIsNotRefusedForHavingLeft() {
+    void aMemberThatIsToComeBackIsNotRefusedForHavingLeft() {
         apply(List.of("n1", "n2"), member("n1", ""), member("n2", "disk a"));
         apply(List.of("n1"));
         assertThat(judge(member("n2", "disk b"))).isNotNull();

@@ -99,7 +99,7 @@ class LeadershipBroadcasterTest {
     }
 
     @Test
-    void whoComesAfterTheEndIsToldTheLastValueAndCompletes() {
+    void aSubscriberAfterTheEndGetsTheLastValueAndCompletes() {
         broadcaster.show(follower(7));
         broadcaster.end(0);
         signals.end(() -> {});

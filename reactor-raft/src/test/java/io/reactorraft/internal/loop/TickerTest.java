@@ -78,7 +78,7 @@ class TickerTest {
     }
 
     @Test
-    void theTicksBeforeItAreTakenAsTheyPassEachOnce() {
+    void eachTickBeforeTheAwaitedTickIsTakenOnceAsItPasses() {
         ticker.await(4);
         assertThat(ticker.takePassed()).isZero();
         time.advanceTimeBy(TICK.multipliedBy(5).dividedBy(2));
@@ -92,7 +92,7 @@ class TickerTest {
     }
 
     @Test
-    void whoeverCannotWaitForSeveralGetsTheNext() {
+    void awaitingTheNextTickReplacesAWaitForSeveralTicks() {
         ticker.await(3);
         assertThat(ticker.awaitsSeveral()).isTrue();
         time.advanceTimeBy(TICK.dividedBy(2));

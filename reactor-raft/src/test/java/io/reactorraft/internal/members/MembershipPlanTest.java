@@ -40,7 +40,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void aDemotionDoesNotWaitForANewMemberThatNeverComesEither() {
+    void aDemotionDoesNotWaitForANewMemberThatNeverComes() {
         MemberList target =
                 target(List.of("n2"), "n1", "n2", "n3", "n4").addAtOnce("n2").build();
         assertThat(step(WITH_A_LEARNER, target, Set.of("n1", "n2", "n3"), Set.of("n1", "n2", "n3")))

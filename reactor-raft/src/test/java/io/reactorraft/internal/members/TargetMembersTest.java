@@ -195,7 +195,7 @@ class TargetMembersTest {
     }
 
     @Test
-    void whoWasRemovedBeforeItWasAMemberIsNotLetInWhenItAsksAgain() {
+    void aNodeThatWasRemovedBeforeItWasAMemberIsNotLetInWhenItAsksAgain() {
         Member fourth = Member.voter("n4", "host4:7000");
         MemberRequest asking = join(fourth, "n4's disk");
         Roster letIn = THREE.aimingAt(TargetMembers.after(THREE, asking, id -> true));
@@ -216,7 +216,7 @@ class TargetMembersTest {
     }
 
     @Test
-    void ofThoseThatWereRemovedBeforeTheyWereMembersTheLatestAreRemembered() {
+    void onlyTheLatestNodesThatWereRemovedBeforeTheyJoinedAreRemembered() {
         Roster now = THREE;
         for (int i = 0; i <= TargetMembers.MAX_WITHDRAWN; i++) {
             Member next = Member.voter("m" + i, "other" + i + ":7000");
@@ -353,7 +353,7 @@ class TargetMembersTest {
     }
 
     @Test
-    void whoIsReplacedIsNotThereMeanwhile() {
+    void aMemberThatIsBeingReplacedDoesNotCountForTheMajority() {
         Roster one = Roster.EMPTY
                 .after(Genesis.entry(List.of(Member.voter("n1", "host1:7000"))))
                 .after(RosterTest.noted(withDisk(Member.voter("n1", "host1:7000"), DISK)));
@@ -406,7 +406,7 @@ class TargetMembersTest {
     }
 
     @Test
-    void oneThatWasNeverHeardOfDoesNotCountAsThere() {
+    void aNewMemberThatWasNeverHeardDoesNotCountForTheMajority() {
         Roster adding = THREE.after(
                         RosterTest.change(ConfChangeType.ADD_LEARNER, "n4", Member.learner("n4", "host4:7000")))
                 .aimingAt(TargetMembers.after(THREE, add(Member.voter("n4", "host4:7000")), id -> true));
@@ -422,7 +422,7 @@ class TargetMembersTest {
     }
 
     @Test
-    void whoJoinsTakesNobodysVoteAndIsLetInWhileOthersAreAwaited() {
+    void aJoiningNodeTakesNoVoteAwayAndIsLetInWhileOthersAreAwaited() {
         MemberRequest all = MemberRequest.newBuilder()
                 .setKind(MemberRequest.Kind.RECONCILE)
                 .addMembers(MemberProtos.toProto(Member.voter("n1", "host1:7000")))

@@ -19,7 +19,7 @@ class RefusalsTest {
     private final Refusals refusals = new Refusals(TICKS);
 
     @Test
-    void whoBelongsByItsOwnLogEndsOnlyWhereMostOfTheOtherVotersRefuseIt() {
+    void refusalsOfLaggingPeersEndAMemberOnlyIfMostOtherVotersRefuseIt() {
         refusals.refused("n2", removed(COMMIT - 1));
         refusals.refused("n3", removed(COMMIT - 1));
         refusals.refused("n9", removed(COMMIT - 1)); // no voter
@@ -30,20 +30,20 @@ class RefusalsTest {
     }
 
     @Test
-    void oneWhoKnowsAtLeastAsMuchOfTheLogIsEnoughSinceNoDiskComesBack() {
+    void oneRefusalEndsAMemberIfThePeerKnowsAtLeastAsMuchOfTheLog() {
         refusals.refused("n2", removed(COMMIT));
         assertThat(pass(LONELY, MEMBER)).isZero();
         assertThat(pass(1, MEMBER)).isEqualTo(1);
     }
 
     @Test
-    void whoeverDoNotSayHowMuchTheyKnowAreNotEnoughHoweverManyTheyAre() {
+    void refusalsWithoutAKnownIndexEndNoMemberHoweverManyTheyAre() {
         OTHERS.forEach(each -> refusals.refused(each, new Refusal(Verdict.WIPED, "by a list of before its time")));
         assertThat(pass(10 * LONELY, new Refusals.Own(true, 0, OTHERS))).isZero();
     }
 
     @Test
-    void whoIsNoMemberByItsOwnLogOrHasNoneEndsWhereAnybodyRefusesIt() {
+    void oneRefusalEndsANodeThatIsNoMemberByItsOwnLog() {
         refusals.refused("n2", removed(1));
         assertThat(pass(LONELY + 1, STRANGER)).isEqualTo(LONELY + 1);
         Refusals founder = new Refusals(TICKS);
@@ -54,7 +54,7 @@ class RefusalsTest {
 
     /** Who joins reads of the group before its own time, in which others had left that have come back since. */
     @Test
-    void whoDoesNotSayHowMuchItKnowsEndsNobodyThatIsNoMemberYetEither() {
+    void refusalsWithoutAKnownIndexDoNotEndANodeThatIsNoMemberYet() {
         refusals.refused("n2", removed(0));
         refusals.refused("n3", new Refusal(Verdict.WIPED, "it has another disk"));
         assertThat(pass(10 * LONELY, STRANGER)).isZero();
@@ -85,7 +85,7 @@ class RefusalsTest {
     }
 
     @Test
-    void whoIsOfAnotherClusterHasNoSay() {
+    void aRefusalFromAnotherClusterIsIgnored() {
         refusals.refused("n2", new Refusal(Verdict.WRONG_CLUSTER, "of another one", COMMIT));
         assertThat(refusals.any()).isFalse();
     }

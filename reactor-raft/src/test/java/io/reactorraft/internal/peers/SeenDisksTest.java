@@ -69,7 +69,7 @@ class SeenDisksTest {
     }
 
     @Test
-    void whatAnUnsyncedLogHasLostIsNoticedThenToo() {
+    void aShortenedUnsyncedLogIsNoticedOnceIfThePeerReportsItAfterTheHandshake() {
         start("one", 0);
         disks.acknowledged("n3", 50);
         disks.met(PEER, Standing.getDefaultInstance());
@@ -90,7 +90,7 @@ class SeenDisksTest {
     }
 
     @Test
-    void whatTheDiskBeforeItHadLostIsNoAlarmAnyMore() {
+    void aNewDiskClearsTheAlarmForEntriesThatTheFormerDiskLost() {
         start("one", 0);
         disks.acknowledged("n3", 50);
         disks.met(PEER, run("two", 30).toBuilder().setUnsynced(true).build());
@@ -142,7 +142,7 @@ class SeenDisksTest {
     }
 
     @Test
-    void whoSaysNothingIsNotWatchedAndWhoLeftIsForgotten() {
+    void aPeerThatReportsNothingIsNotWatchedAndAPeerThatLeftIsForgotten() {
         assertThat(disks.met(PEER, Standing.getDefaultInstance())).isEqualTo(SeenDisks.Finding.NOTHING);
         assertThat(objectionTo(PEER, Standing.getDefaultInstance())).isNull();
         start("one", 0);

@@ -22,7 +22,7 @@ class LeaseTest {
     }
 
     @Test
-    void itCountsFromTheBeginningOfTheRound() {
+    void aLeaseCountsFromTheBeginningOfTheRound() {
         confirmRoundTwo();
         nanos = PROMISE / 10 * 8;
         assertThat(lease.term()).isZero();
@@ -30,7 +30,7 @@ class LeaseTest {
 
     /** Voters that have promised nothing could elect a leader without any of those that have. */
     @Test
-    void itEndsIfNewVotersHaveNotConfirmedIt() {
+    void aLeaseEndsIfNewVotersHaveNotConfirmedIt() {
         confirmRoundTwo();
         lease.update(TERM, new LeaseRounds(2, 1, false), PROMISE);
         assertThat(lease.term()).isZero();

@@ -54,7 +54,7 @@ class SnapshotShareTest {
         "0,      , false, false, PERHAPS_EMPTY_STATE",
         "0, true,  false, false, NOTHING"
     })
-    void whatASnapshotHasForTheApplication(
+    void theApplicationsShareDependsOnTheSnapshotsVersionCommandsAndBytes(
             int writer, @Nullable Boolean hadCommands, boolean hasBytes, boolean isFirst, SnapshotShare.Kind kind) {
         GroupState.Builder group = GroupState.newBuilder().setStateVersion(writer);
         if (hadCommands != null) {

@@ -33,7 +33,7 @@ class LoopThreadTest {
     }
 
     @Test
-    void itRunsOnTheTransportsThreadIfThatIsLent() {
+    void theLoopRunsOnTheTransportsThreadIfThatIsLent() {
         lent = transport::add;
         loop.schedule(() -> ran.add("one"));
         loop.schedule(() -> ran.add("two"));
@@ -60,7 +60,7 @@ class LoopThreadTest {
     }
 
     @Test
-    void itGoesOnAfterTheTransportHasEnded() {
+    void theLoopGoesOnAfterTheTransportHasEnded() {
         lent = task -> {
             throw new RejectedExecutionException("the transport is closed");
         };

@@ -48,7 +48,7 @@ class NodeCrewTest {
     }
 
     @Test
-    void whoHasAppliedTellsAfterwards() {
+    void theThreadThatHasAppliedCanRunTheSignalAfterwards() {
         do { // the other thread may not sleep yet
             CountDownLatch latch = new CountDownLatch(1);
             apply.schedule(() -> {

@@ -19,7 +19,7 @@ class CurrentGrantTest {
     }
 
     @Test
-    void itIsThereWhileThisInstanceLeads() {
+    void theGrantIsPresentWhileThisInstanceLeads() {
         Election feed = group.join("one").leadership("feed");
         assertThat(feed.grant()).isEmpty();
 

@@ -38,13 +38,13 @@ class HelloTest {
     }
 
     @Test
-    void aLockAroundAMono() {
+    void aLockAroundAMonoReturnsItsValue() {
         Mono<Long> sale = Mono.just(7L);
         assertThat(raft.lock("stock").hold(sale).block(PATIENCE)).isEqualTo(7);
     }
 
     @Test
-    void aLeadershipForAFeed() {
+    void aFeedRunsUnderANamedLeadership() {
         Flux<String> feed = Flux.just("first", "second");
         StepVerifier.create(raft.leadership("feed").whileLeader(grant -> feed).take(2))
                 .expectNext("first", "second")
@@ -53,7 +53,7 @@ class HelloTest {
     }
 
     @Test
-    void aTypedMap() {
+    void aWatchOfATypedMapShowsAnUpdate() {
         SharedMap<Long> limits = raft.map("limits", Codec.int64());
         Entry<Long> entry =
                 limits.update("orders", old -> old == null ? 1 : old + 1).block(PATIENCE);
@@ -61,7 +61,7 @@ class HelloTest {
     }
 
     @Test
-    void workOfManyTypes() {
+    void locksAndLeadershipsAcceptWorkOfManyTypes() {
         assertThat(raft.lock("x").<Animal>hold(grant -> Mono.just(new Dog())).block(PATIENCE))
                 .isInstanceOf(Dog.class);
         assertThat(raft.lock("x").hold(Mono.just(List.of("a"))).block(PATIENCE)).containsExactly("a");
@@ -72,7 +72,7 @@ class HelloTest {
     }
 
     @Test
-    void workThatIsSkippedIfOthersDoIt() {
+    void workWithAWaitOfZeroRunsIfTheLockIsFree() {
         Mono<Optional<Long>> skipped = raft.lock("y")
                 .within(Duration.ZERO)
                 .hold(Mono.just(1L))

@@ -33,7 +33,7 @@ class LockTest {
     }
 
     @Test
-    void excludesAndCountsUp() {
+    void aLockHasOneHolderAtATimeAndItsFencingTokensRise() {
         AtomicInteger holders = new AtomicInteger();
         List<Long> fences = Collections.synchronizedList(new ArrayList<>());
         Mono<Void> work = Mono.delay(Duration.ofMillis(1))

@@ -50,7 +50,7 @@ class LocksOfProcessesTest {
     }
 
     @Test
-    void keepTheirPromises() throws Exception {
+    void locksKeepTheirPromisesWhileProcessesAreKilledAndPaused() throws Exception {
         SplittableRandom random = new SplittableRandom(Long.getLong("locks.first", 1));
         for (String id : IDS) {
             start(id);

@@ -29,7 +29,7 @@ class PausedProcessTest {
     }
 
     @Test
-    void isRefusedByItsNumber() {
+    void aPausedHolderIsRefusedByItsFencingToken() {
         try (TestCoordination group = new TestCoordination()) {
             TestProcess paused = new TestProcess("paused", group);
             TestProcess other = new TestProcess("other", group);

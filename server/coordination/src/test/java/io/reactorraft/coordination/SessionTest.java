@@ -98,7 +98,7 @@ class SessionTest {
     }
 
     @Test
-    void anotherMemberEndsItIfTheLeaderDoesNot() {
+    void anotherMemberEndsASilentSessionIfTheLeaderDoesNot() {
         group.raft().moveLeadershipTo("n2");
         CompletableFuture<Object> held = hold(one, "stock", Mono.never());
         CompletableFuture<Object> next = hold(other, "stock", Mono.just("mine"));
@@ -113,7 +113,7 @@ class SessionTest {
     }
 
     @Test
-    void aLateWordOfItsEndIsNotHeeded() {
+    void anExpiryThatArrivesAfterANewHeartbeatDoesNotEndTheSession() {
         CompletableFuture<Object> held = hold(one, "stock", Mono.never());
         other.group().holdUp();
         other.pass(Duration.ofSeconds(17)); // no heartbeat came in that time
@@ -185,7 +185,7 @@ class SessionTest {
     }
 
     @Test
-    void whoWaitsWaitsOnInTheNextSession() {
+    void aWaiterKeepsWaitingInTheNextSession() {
         CompletableFuture<Object> held = hold(other, "stock", Mono.never());
         CompletableFuture<Object> waits = hold(one, "stock", Mono.just("mine"));
         group.await(state -> state.names(Kind.LOCK).requests() == 2);

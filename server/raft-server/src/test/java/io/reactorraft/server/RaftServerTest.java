@@ -23,7 +23,7 @@ class RaftServerTest {
     }
 
     @Test
-    void theCharacterThatStandsForGarbledOnesIsAKeyLikeAnyOther() throws Exception {
+    void theUnicodeReplacementCharacterIsAKeyLikeAnyOther() throws Exception {
         Ran ran = put("C.UTF-8", "\\357\\277\\275");
         assertThat(ran.code).as(ran.err).isEqualTo(5);
     }

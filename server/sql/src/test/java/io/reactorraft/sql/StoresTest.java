@@ -170,7 +170,7 @@ class StoresTest {
 
     @ParameterizedTest
     @CsvSource({"512, 1, 1", "1, 101, 1", "1, 1, 524289"})
-    void whatDoesNotFitIsRefused(int group, int name, int value) {
+    void aGroupNameOrValueThatDoesNotFitTheTableIsRefused(int group, int name, int value) {
         StepVerifier.create(tableOn(new FakeLink())
                         .replace(
                                 "g".repeat(group),

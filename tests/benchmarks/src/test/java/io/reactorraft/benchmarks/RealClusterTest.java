@@ -93,7 +93,7 @@ class RealClusterTest {
     }
 
     @Test
-    void readsAreMeasuredToo() {
+    void readsAreMeasured() {
         runUndisturbed(
                 "cluster",
                 "--op",

@@ -21,7 +21,7 @@ class FailuresNameTheirLogTest {
 
     @ParameterizedTest
     @ValueSource(classes = {InATest.class, InTheSetUp.class, InTheTearDown.class, InADynamicTest.class})
-    void whereverTheClassFails(Class<?> failing) {
+    void aFailureNamesItsLogWhereverTheClassFails(Class<?> failing) {
         SummaryGeneratingListener results = new SummaryGeneratingListener();
 
         LauncherFactory.create()

@@ -32,7 +32,7 @@ class AcknowledgedWritesSurviveTest {
     private final List<String> wrong = new CopyOnWriteArrayList<>();
 
     @Test
-    void throughTheDeathOfTheLeaderAndOfEveryone() throws Exception {
+    void acknowledgedWritesSurviveTheDeathOfTheLeaderAndOfAllMembers() throws Exception {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             writeAThousandKeysThroughEveryNode(cluster);
             everyNodeAnswersEverythingAcknowledged(cluster);

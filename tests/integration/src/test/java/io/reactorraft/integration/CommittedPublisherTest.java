@@ -53,13 +53,13 @@ class CommittedPublisherTest {
 
     /** The stream never completes, so the TCK leaves out the rules that need an end. */
     @TestFactory
-    Stream<DynamicTest> theStreamAsItIs() {
+    Stream<DynamicTest> theEndlessStreamPassesTheReactiveStreamsTck() {
         return rules(new Rules(filledNode(), false));
     }
 
     /** {@code take} passes the demand on. No rule may be left out here. */
     @TestFactory
-    Stream<DynamicTest> theStreamWithAnEnd() {
+    Stream<DynamicTest> aStreamWithAnEndPassesTheReactiveStreamsTck() {
         return rules(new Rules(filledNode(), true));
     }
 

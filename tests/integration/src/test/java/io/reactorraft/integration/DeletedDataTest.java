@@ -20,7 +20,7 @@ class DeletedDataTest {
     Path directory;
 
     @Test
-    void endsItsNodeWithCode4AndLosesNothing() throws IOException {
+    void aDeletedDataDirectoryEndsItsNodeWithCode4AndLosesNothing() throws IOException {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             Map<String, String> acknowledged = new HashMap<>();
             write(cluster, "n1", "before", acknowledged);

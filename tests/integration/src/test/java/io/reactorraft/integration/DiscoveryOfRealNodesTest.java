@@ -74,7 +74,7 @@ class DiscoveryOfRealNodesTest {
     }
 
     @Test
-    void joinYieldOnTheSamePortAndLeaveOnlyTheSavedStates() {
+    void nodesJoinYieldToAYoungerGroupOnTheSamePortAndLeaveOnlySavedStates() {
         List<String> at =
                 FreePorts.find(3).stream().map(port -> "127.0.0.1:" + port).toList();
         Pod first = start(at.get(0), listOf(at.get(0)));

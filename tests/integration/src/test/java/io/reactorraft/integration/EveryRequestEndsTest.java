@@ -28,7 +28,7 @@ class EveryRequestEndsTest {
     Path directory;
 
     @Test
-    void whileTheLeaderIsStoppedByASignal() throws Exception {
+    void everyRequestEndsWhileTheLeaderIsStoppedByASignal() throws Exception {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             String leader = cluster.awaitLeader(SOON);
             Map<String, String> acknowledged = new ConcurrentHashMap<>();

@@ -38,7 +38,7 @@ class GroupsInProcessesTest {
     }
 
     @Test
-    void fiftyDoNotNoticeEachOther() {
+    void fiftyGroupsDoNotDisturbEachOther() {
         List<String> all = groups(0, 50);
         List<String> extended = groups(0, OF_A_FATE);
         List<String> exchanged = groups(OF_A_FATE, 2 * OF_A_FATE);

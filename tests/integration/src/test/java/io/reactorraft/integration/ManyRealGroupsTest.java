@@ -27,13 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 class ManyRealGroupsTest {
 
     @Test
-    void tenDoNotNoticeEachOther(@TempDir Path directory) {
+    void tenGroupsDoNotDisturbEachOther(@TempDir Path directory) {
         run(directory, 10);
     }
 
     @Test
     @FullCampaign
-    void fiftyDoNotNoticeEachOther(@TempDir Path directory) {
+    void fiftyGroupsDoNotDisturbEachOther(@TempDir Path directory) {
         run(directory, 50);
     }
 

@@ -50,7 +50,7 @@ class MembersOnFullSchedulersTest {
 
     @ParameterizedTest(name = "with a discovery: {0}")
     @ValueSource(booleans = {false, true})
-    void comeThroughAFailoverARenewedCertificateAndASnapshot(boolean hasDiscovery) throws Exception {
+    void membersComeThroughAFailoverARenewedCertificateAndASnapshot(boolean hasDiscovery) throws Exception {
         FullSchedulers full = new FullSchedulers();
         try (full) {
             try {

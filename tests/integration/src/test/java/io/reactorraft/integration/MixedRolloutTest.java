@@ -65,7 +65,7 @@ class MixedRolloutTest {
 
     @ParameterizedTest
     @MethodSource("withDiscovery")
-    void itStaysOneGroupAndLosesNoAcknowledgedWrite(Released released) throws Exception {
+    void aMixedRolloutKeepsOneGroupAndLosesNoAcknowledgedWrite(Released released) throws Exception {
         for (int i = 0; i < REPLICAS; i++) {
             start(released.jar());
         }

@@ -18,7 +18,7 @@ class PeersInStatusTest {
     Path directory;
 
     @Test
-    void aLeaderKnowsHowFarAndHowSilentTheyAreAndWhomTheyVotedFor() {
+    void aLeaderKnowsHowFarAndHowSilentItsPeersAreAndWhomTheyVotedFor() {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             cluster.await("a leader that knows its follower, and is known by it", SOON, () -> knowEachOther(cluster));
 

@@ -200,7 +200,7 @@ class SmallTemporaryDiskTest {
 
     @FullCampaign
     @Test
-    void aLargerStateTakesTenTimesItsSizeMore() throws Exception {
+    void aStateFitsADiskOf32MibPlusTenTimesItsSize() throws Exception {
         int state = 16;
         RaftNode<String, Integer> first = start(mount(32 + 10 * state), RaftConfig.defaults());
         Flux.range(0, state)

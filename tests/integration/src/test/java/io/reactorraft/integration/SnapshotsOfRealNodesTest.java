@@ -76,7 +76,7 @@ class SnapshotsOfRealNodesTest {
     }
 
     @Test
-    void oneThatIsAskedForHoldsAllThatWasAcknowledged() {
+    void aSnapshotThatIsAskedForHoldsAllThatWasAcknowledged() {
         try (RealNodes nodes = new RealNodes(directory, RaftConfig.defaults(), 1)) {
             nodes.start("n1");
             long last = 0;

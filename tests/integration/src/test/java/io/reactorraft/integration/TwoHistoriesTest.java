@@ -24,7 +24,7 @@ class TwoHistoriesTest {
 
     @Test
     @FullCampaign
-    void anOlderCopyIsPutBackWhileAnotherMemberWasOff() throws IOException {
+    void aMemberIsQuarantinedAfterAnOlderCopyAndALaggingMemberFormAMajority() throws IOException {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             write(cluster, "n1", "a");
             stop(cluster, "n3");
@@ -46,7 +46,7 @@ class TwoHistoriesTest {
 
     /** The copies of n1 and n2 are older than that of n3, and there was an election in between: terms do not tell them apart. */
     @Test
-    void copiesOfDifferentMomentsArePutBack() throws IOException {
+    void aMemberIsQuarantinedAfterTheOthersAreRestoredFromOlderCopies() throws IOException {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             write(cluster, "n1", "a");
             stopAll(cluster);
@@ -71,7 +71,7 @@ class TwoHistoriesTest {
 
     @Test
     @FullCampaign
-    void theOthersReturnAfterAForcedNewCluster() throws IOException {
+    void allNodesRaiseAnAlarmIfTheOldMembersReturnAfterAForcedNewCluster() throws IOException {
         try (ServerCluster cluster = ServerCluster.start(directory)) {
             write(cluster, "n1", "a");
             stopAll(cluster);

@@ -16,7 +16,7 @@ class LeadershipRecordTest {
     }
 
     @Test
-    void whoWasRemovedLeadsNoLaterTerm() {
+    void aMemberThatWasRemovedLeadsNoLaterTerm() {
         leads("n1", 1, 3);
         record.removed("n1", 3);
         leads("n1", 1, 3);
@@ -27,7 +27,7 @@ class LeadershipRecordTest {
     }
 
     @Test
-    void whoCameBackMayLead() {
+    void aMemberThatCameBackMayLead() {
         record.removed("n1", 3);
         record.welcome("n1");
         leads("n1", 2, 5);

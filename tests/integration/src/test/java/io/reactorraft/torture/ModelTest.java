@@ -61,7 +61,7 @@ class ModelTest {
     }
 
     @Test
-    void ofACallThatWasTurnedAwayNothingIsThereAndTheNextMayBeAcknowledged() {
+    void aRefusedCallMustLeaveNothingAndTheNextCallMayBeAcknowledged() {
         acknowledge(append(1, UNCHANGED, 1, 5, 2));
         model.begun(append(2, UNCHANGED, 6, 4, 2));
         model.begun(Operation.append(3, "a", VOTED, Batch.NONE));
@@ -74,7 +74,7 @@ class ModelTest {
     }
 
     @Test
-    void ofACallThatWasOutAnyPrefixOfRecordsMayBeThere() {
+    void anUnfinishedCallMayLeaveAnyPrefixOfItsRecords() {
         acknowledge(append(1, UNCHANGED, 1, 5, 2));
         model.begun(append(2, VOTED, 3, 4, 3));
         List<Entry> cut = entries(1, 2, 2);

@@ -107,7 +107,7 @@ class WatchLogTest {
     }
 
     @Test
-    void whoIsNotToldOfTheEndIsSeen() {
+    void aWatcherThatIsNotToldOfTheEndIsSeen() {
         put(all, 1, "r1", "a");
 
         assertThatThrownBy(() -> truth.judge(List.of(all), 2, List.of()))
@@ -115,7 +115,7 @@ class WatchLogTest {
     }
 
     @Test
-    void whoBeginsAgainOwesNothingOfTheGap() {
+    void aWatcherThatBeginsAgainOwesNothingOfTheGap() {
         put(some, 1, "r1", "a");
         truth.acknowledged("r1", "b", 2);
         some.restart(3, List.of(entry(2, "r1", "b")));
@@ -127,7 +127,7 @@ class WatchLogTest {
     }
 
     @Test
-    void whoIsCutOffResumesWhereItIsTold() {
+    void aWatcherThatIsCutOffResumesWhereItIsTold() {
         put(all, 1, "r1", "a");
         assertThat(all.line("event: lagged")).isTrue();
         assertThat(all.line("data: {\"resume\":2}")).isTrue();

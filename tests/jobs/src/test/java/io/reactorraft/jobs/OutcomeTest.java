@@ -13,7 +13,7 @@ class OutcomeTest {
     }
 
     @Test
-    void aLaterStandstillCountsToo() {
+    void aLaterStandstillCountsAsAPause() {
         List<Run> runs = List.of(run(1, 1_010), run(2, 2_010), run(6, 6_010));
         assertThat(Outcome.of(runs, 0, 900)).isEqualTo(new Outcome(3_000, 3, 0));
     }

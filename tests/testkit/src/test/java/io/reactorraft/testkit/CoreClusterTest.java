@@ -55,7 +55,7 @@ class CoreClusterTest {
     }
 
     @Test
-    void aBrokenDiskIsNoticedHereToo() {
+    void aDiskThatAcknowledgesBeforeItSyncsIsNoticed() {
         CoreGroup group = new CoreGroup(3, 5, null);
         group.members().forEach(id -> group.disk(id).acknowledgesEarly());
         group.pass(5_000_000_000L);

@@ -37,7 +37,7 @@ class InMemoryGroupStoreTest extends GroupStoreContract {
 
     @ParameterizedTest
     @EnumSource
-    void theContractNoticesAStoreThat(Flaw flaw) {
+    void theContractNoticesAStoreWithAFlaw(Flaw flaw) {
         Sinks.Empty<Void> twoHaveCompared = Sinks.empty();
         stores = () -> new Broken(flaw, twoHaveCompared);
         Runnable test = switch (flaw) {

@@ -66,7 +66,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void aPartSurvivesEveryFaultAsWell() {
+    void aPartSurvivesEveryFault() {
         SimulatedCluster<Long, Long> cluster = SimulatedCluster.of(Counter::new)
                 .commands(random -> random.nextLong(-1, 10))
                 .asPart();

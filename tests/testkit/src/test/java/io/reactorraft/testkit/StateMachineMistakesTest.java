@@ -126,7 +126,7 @@ class StateMachineMistakesTest {
 
     @ParameterizedTest
     @EnumSource
-    void eachIsFoundAndNamed(Mistake mistake) {
+    void eachMistakeIsFoundAndNamed(Mistake mistake) {
         assertThatThrownBy(() -> SimulatedCluster.of(mistake.machine)
                         .commands(random -> random.nextLong(1, 10))
                         .check(1, SEEDS))
@@ -136,7 +136,7 @@ class StateMachineMistakesTest {
     }
 
     @Test
-    void aSoundOnePasses() {
+    void aSoundStateMachinePasses() {
         SimulatedCluster.of(Counter::new)
                 .commands(random -> random.nextLong(1, 10))
                 .check(1, 10);
@@ -144,14 +144,14 @@ class StateMachineMistakesTest {
 
     @Tag("campaign")
     @Test
-    void aSoundOnePassesOnFurtherSeeds() {
+    void aSoundStateMachinePassesOnFurtherSeeds() {
         SimulatedCluster.of(Counter::new)
                 .commands(random -> random.nextLong(1, 10))
                 .check(11, 10 + Campaigns.share(SEEDS - 10, 1));
     }
 
     @Test
-    void aSoundOneMayBlockAndNeedNotSort() {
+    void aSoundStateMachineMayBlockAndNeedNotSort() {
         SimulatedCluster.of(InAHashMap::new)
                 .commands(random -> random.nextLong(1, 1_000))
                 .check(1, 10);

@@ -56,7 +56,7 @@ class BatchTest {
     }
 
     @Test
-    void ofTornOrRandomBytesIsRefusedAndNeverReadPastItsEnd() {
+    void aBatchOfTornOrRandomBytesIsRefusedAndNeverReadPastItsEnd() {
         byte[] whole = encode(List.of(message(1), message(2)));
         for (int length = 1; length < whole.length; length++) {
             ByteBuffer torn = ByteBuffer.wrap(whole, 0, length);

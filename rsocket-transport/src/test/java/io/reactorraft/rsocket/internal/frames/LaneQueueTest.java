@@ -208,7 +208,7 @@ class LaneQueueTest {
     }
 
     @Test
-    void ofTheLaneOfControlIsWrittenAheadOfAppendsThatWait() {
+    void theControlLaneIsWrittenAheadOfAppendsThatWait() {
         LaneQueue appends = outbox(10_000, 64 << 20);
         LaneQueue control = new LaneQueue(pair.near(), Lane.CONTROL, 10, 1 << 20);
         appends.doOnNext(payload -> frame(3, payload)).subscribe();
@@ -244,7 +244,7 @@ class LaneQueueTest {
     }
 
     @Test
-    void ofTheLaneOfControlGoesOnThoughAppendsAreFull() {
+    void theControlLaneGoesOnThoughAppendsAreFull() {
         LaneQueue appends = outbox(10, 64 << 20);
         LaneQueue control = new LaneQueue(pair.near(), Lane.CONTROL, 10, 1 << 20);
         for (int index = 0; index < 11; index++) {

@@ -27,7 +27,7 @@ class HostsFileTest {
 
     @Tag("campaign")
     @Test
-    void hasItsNewAddressOnceTheFileIsOldEnoughToBeReadAgain() throws IOException {
+    void aNameHasItsNewAddressOnceTheFileIsOldEnoughToBeReadAgain() throws IOException {
         Path file = directory.resolve("hosts");
         Files.writeString(file, "127.0.0.13 c.test\n");
         HostsFile hosts = new HostsFile(

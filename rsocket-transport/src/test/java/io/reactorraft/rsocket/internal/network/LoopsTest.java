@@ -38,7 +38,7 @@ class LoopsTest {
     }
 
     @Test
-    void thenTheThreadsAreThoseOfNio() {
+    void loopsThatDoNotPreferANativeTransportUseNioThreads() {
         Loops loops = new Loops(1, SocketPair.SOON, false);
         try {
             String thread = Mono.<String>create(sink -> loops.execute(

@@ -26,7 +26,7 @@ class OwnNameTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "LocalHost", "n1.localhost", "127.0.0.1", "127.0.0.2", "::1"})
-    void whoAsksForALocalAddressMeansIt(String host) {
+    void anExplicitLocalAddressCausesNoWarning(String host) {
         assertThat(OwnName.warning(new HostPort(host, 7001), InetAddress.getLoopbackAddress()))
                 .isNull();
     }

@@ -51,7 +51,7 @@ class EncryptedKeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {OLD_FORM, PKCS8})
-    void thePasswordOpensIt(String encrypted) throws IOException {
+    void thePasswordOpensAnEncryptedKey(String encrypted) throws IOException {
         for (String saved : new String[] {"open sesame", "open sesame\n", "\uFEFFopen sesame\r\nmade in May\r\n"}) {
             assertThat(read(encrypted, saved)).isEqualTo(read(PLAIN, "unused"));
         }

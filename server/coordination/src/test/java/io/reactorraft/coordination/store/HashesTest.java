@@ -21,7 +21,7 @@ class HashesTest {
     }
 
     @Test
-    void theOneThatDiffersIsNamedWithTheIndexByAll() {
+    void allReplicasNameTheDivergentReplicaAndTheIndex() {
         everywhere(put("a", "1"));
         replicas.get(1).store.apply(new io.reactorraft.Committed<>(1, 99, java.time.Instant.EPOCH, 1, put("a", "2")));
         compare();
@@ -54,7 +54,7 @@ class HashesTest {
     }
 
     @Test
-    void whoeverIsFoundEqualIsClearedWithoutThoseWhoNeverReportAgain() {
+    void aReplicaThatIsFoundEqualIsClearedThoughAnotherNeverReportsAgain() {
         everywhere(Commands.requestHashes());
         long index = replicas.get(0).index;
         everywhere(Commands.hashReport("n1", index, 1));

@@ -43,7 +43,7 @@ class IdempotencyTableTest {
     }
 
     @Test
-    void aRetryIsKnownBeforeItsConditionIsLookedAt() {
+    void aRetryIsKnownBeforeItsConditionIsChecked() {
         ByteString key = timed(state.now);
         Command command = Commands.once(key, Commands.put(Key.of("a"), ByteString.EMPTY, Commands.absent()));
         assertThat(state.apply(command).getOutcome()).isEqualTo(Outcome.DONE);
@@ -80,7 +80,7 @@ class IdempotencyTableTest {
     }
 
     @Test
-    void norWhereTheClientsClockIsAheadOrTheWindowWasMadeLongerMeanwhile() {
+    void aTimedKeyIsNotAppliedTwiceIfTheClientsClockIsAheadOrTheWindowHasGrown() {
         Command ahead = once(timed(state.now + WINDOW), "a", "1");
         state.apply(ahead);
         state.now += WINDOW + 1;
@@ -218,7 +218,7 @@ class IdempotencyTableTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "1", "1-2-3-4-5", "0197f3a0-1c2b-7d3e-8f40-123456789abg", "\"", "retry of order 7"})
-    void anythingElseIsNone(String text) {
+    void aMalformedIdempotencyKeyIsRefused(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> IdempotencyKey.parse(text));
     }
 

@@ -84,7 +84,7 @@ class KeyValueStoreTest {
     }
 
     @Test
-    void conditionsOnAKeyWithoutValue() {
+    void conditionsOnRevisionOrPresenceFailForAKeyWithoutAValue() {
         assertThat(put(A, "1", Commands.revision(List.of(0L))).getOutcome()).isEqualTo(Outcome.CONDITION_FAILED);
         assertThat(put(A, "1", Commands.revision(List.of())).getOutcome()).isEqualTo(Outcome.CONDITION_FAILED);
         Result present = delete(A, Commands.present());

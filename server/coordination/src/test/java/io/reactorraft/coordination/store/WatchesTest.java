@@ -120,7 +120,7 @@ class WatchesTest {
     }
 
     @Test
-    void whoIsAheadOfThisReplicaWaitsForIt() {
+    void aWatcherThatIsAheadOfThisReplicaWaitsForIt() {
         Client client = new Client("").watch(3).ask(Long.MAX_VALUE);
         state.put("a", "1");
         state.put("a", "2");
@@ -157,7 +157,7 @@ class WatchesTest {
     }
 
     @Test
-    void whoWasUpToDateAndFallsTooFarBehindIsCutOffAndToldWhereToResume() {
+    void aWatcherThatWasUpToDateAndFallsTooFarBehindIsCutOffAndToldWhereToResume() {
         Client slow = new Client("").watch(0).ask(1);
         for (int n = 0; n < Watches.MAX_LAG; n++) {
             state.put("a", "x");
@@ -176,7 +176,7 @@ class WatchesTest {
     }
 
     @Test
-    void whoDoesNotEvenReadThatItWasCutOffLosesItsStream() {
+    void aWatcherThatDoesNotEvenReadThatItWasCutOffLosesItsStream() {
         Client stalled = new Client("").watch(0).ask(1);
         for (int n = 0; n <= Watches.MAX_LAG + 1; n++) {
             state.put("a", "x");
@@ -187,7 +187,7 @@ class WatchesTest {
     }
 
     @Test
-    void whoReadsMoreSlowlyThanTheHistoryForgetsIsCutOff() {
+    void aWatcherThatReadsMoreSlowlyThanTheHistoryForgetsIsCutOff() {
         state.apply(Commands.set(SettingsChange.newBuilder().setHistory(1_000).build()));
         for (int n = 0; n < 500; n++) {
             state.put("a", "x");

@@ -23,7 +23,7 @@ class CertificateExpiryTest {
     private Path directory;
 
     @Test
-    void itWarnsAMonthBeforeAndOnceADay() throws Exception {
+    void anExpiringCertificateCausesAWarningOnceADayInItsLastMonth() throws Exception {
         SecurityFiles.ClientTls certificate = new TestAuthority(directory, "ours").issue("n1"); // for a day
         Map<String, Instant> told = new HashMap<>();
         CertificateExpiry expiry =
@@ -54,7 +54,7 @@ class CertificateExpiryTest {
 
     /** The old and the new one have one name, and stand in one file until all members have new certificates. */
     @Test
-    void ofAnAuthorityThatWasRenewedTheOneThatIssuedTheCertificateCounts() throws Exception {
+    void afterARenewalTheAuthorityThatIssuedTheCertificateCounts() throws Exception {
         TestAuthority files = new TestAuthority(directory, "files");
         Issued old = CertificateAuthority.create("ours", Duration.ofDays(2));
         Issued renewed = CertificateAuthority.create("ours", Duration.ofDays(50));

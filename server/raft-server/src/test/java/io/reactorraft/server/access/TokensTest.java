@@ -103,7 +103,7 @@ class TokensTest {
     }
 
     @Test
-    void aHashStandsForItsToken() throws IOException {
+    void aHashedLineAcceptsItsTokenButNotTheHash() throws IOException {
         Tokens tokens = read(Tokens.hashed("open sesame!") + " admin Ali");
 
         assertThat(tokens.ofToken("open sesame!")).isEqualTo(new Caller("Ali", Role.ADMIN));

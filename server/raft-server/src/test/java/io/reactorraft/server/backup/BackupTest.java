@@ -44,7 +44,7 @@ class BackupTest {
     }
 
     @Test
-    void oneThatBreaksOffAnywhereOrGoesOnIsNotWhole() {
+    void aBackupThatIsTruncatedOrHasTrailingBytesIsRefused() {
         byte[] whole = written();
         for (int length = 0; length < whole.length; length++) {
             byte[] torn = Arrays.copyOf(whole, length);

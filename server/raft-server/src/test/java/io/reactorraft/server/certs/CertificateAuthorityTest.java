@@ -65,7 +65,7 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void itIsValidForNoLongerThanSaid() throws Exception {
+    void aCertificateIsValidForNoLongerThanRequested() throws Exception {
         X509Certificate certificate = new CertificateAuthority(root.certificate(), root.key())
                 .issue("n1", List.of(), Duration.ofDays(825))
                 .certificate();
@@ -77,7 +77,7 @@ class CertificateAuthorityTest {
 
     /** Another program reads it more strictly than Java does. */
     @Test
-    void opensslAcceptsItToo() throws Exception {
+    void opensslAcceptsAnIssuedCertificate() throws Exception {
         verify(root.certificatePem(), issued.certificatePem(), "-x509_strict");
     }
 

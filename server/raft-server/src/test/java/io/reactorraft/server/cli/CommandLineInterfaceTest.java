@@ -251,7 +251,7 @@ class CommandLineInterfaceTest {
 
     @ParameterizedTest
     @CsvSource({"--nodes,0", "--nodes,10", "--nodes,three", "--http-port,-1", "--http-port,65534", "--config,x"})
-    void theDemoIsAsStrict(String flag, String value) {
+    void theDemoRefusesAWrongFlagOrValueByName(String flag, String value) {
         refused(run(Map.of(), "demo", flag, value), flag);
     }
 

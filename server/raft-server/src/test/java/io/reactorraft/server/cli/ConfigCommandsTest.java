@@ -93,7 +93,7 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void aProfileStandsForFlagsOfCommands() throws IOException {
+    void aProfileSuppliesFlagsOfCommands() throws IOException {
         Path profile = Files.writeString(directory.resolve("profile.yaml"), "endpoints: 127.0.0.1:1\ntimeout: 1ms\n");
         Ran asked = run(Map.of("RAFT_PROFILE", profile.toString()), "get", "a");
         assertThat(asked.err()).contains("http://127.0.0.1:1");

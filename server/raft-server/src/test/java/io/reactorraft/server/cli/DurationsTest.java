@@ -62,7 +62,7 @@ class DurationsTest {
                 "1x",
                 "999999999h"
             })
-    void anythingElseIsRefused(String text) {
+    void anInvalidDurationIsRefusedAndQuoted(String text) {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> Durations.parse(text))
                 .withMessageContaining("'" + text + "'");

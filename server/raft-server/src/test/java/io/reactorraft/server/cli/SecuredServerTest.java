@@ -88,7 +88,7 @@ class SecuredServerTest {
     }
 
     @Test
-    void aCertificateStandsForATokenIfItsNameHasALine() throws Exception {
+    void aCertificateReplacesATokenIfItsNameHasALine() throws Exception {
         ClientTls alice = ours.issue("alice");
         ClientTls bob = ours.issue("bob");
 

@@ -167,7 +167,7 @@ class AccessTest {
     }
 
     @Test
-    void whoHasATokenMayUseAnyNameOfTheServer() {
+    void aClientThatHasATokenMayUseAnyNameOfTheServer() {
         assertThat(http.get("/v1/status", "Host", "db.behind-a-proxy.example", "Authorization", "Bearer reads")
                         .status())
                 .isEqualTo(200);

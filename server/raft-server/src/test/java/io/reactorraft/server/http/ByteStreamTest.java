@@ -37,7 +37,7 @@ class ByteStreamTest {
     }
 
     @Test
-    void oneThatTakesNothingMoreIsCutOffAfterThePatience() {
+    void aReaderThatTakesNothingMoreIsCutOffAfterTheTimeout() {
         ByteArrayOutputStream taken = new ByteArrayOutputStream();
         StepVerifier.withVirtualTime(() -> stream(new byte[BUFFER_BYTES])
                         .writtenBy(piece -> taken.size() < BUFFER_BYTES / 2

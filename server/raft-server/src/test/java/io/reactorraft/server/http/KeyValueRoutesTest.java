@@ -125,7 +125,7 @@ class KeyValueRoutesTest {
                 "If-Match | W/\"1\" | 412",
                 "If-Match | \"2\" | 412",
             })
-    void conditionalReads(String header, String value, int status) {
+    void aConditionalReadGetsTheStatusThatItsHeaderCallsFor(String header, String value, int status) {
         http.put("/v1/kv/a", "1");
         Response response = http.get("/v1/kv/a", header, value);
         assertThat(response.status()).isEqualTo(status);

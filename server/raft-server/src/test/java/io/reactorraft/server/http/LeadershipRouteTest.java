@@ -103,7 +103,7 @@ class LeadershipRouteTest {
                 "application/json;q=0.5, text/event-stream",
                 "application/json, text/event-stream",
             })
-    void isAStreamForEverybodyElse(String accept) {
+    void theAnswerIsAnEventStreamUnlessJsonIsAskedFor(String accept) {
         try (HttpFixture http = new HttpFixture().running()) {
             assertThat(head(http, accept).responseHeaders().get("content-type")).isEqualTo("text/event-stream");
         }

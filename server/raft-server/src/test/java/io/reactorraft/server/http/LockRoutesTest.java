@@ -30,7 +30,7 @@ class LockRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/v1/locks/", "/v1/leaderships/"})
-    void whoWaitsGetsItWithAHigherFenceOnceItIsReleased(String names) {
+    void aWaiterGetsTheLockWithAHigherFenceOnceItIsReleased(String names) {
         long one = open("one");
         long other = open("other");
         long fence = fence(http.put(path(names, one, 1), ""));
@@ -84,7 +84,7 @@ class LockRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "&wait=0s", "&wait=50ms"})
-    void whoGaveUpIsInNobodysWay(String patience) {
+    void aWaiterThatGaveUpLeavesTheQueue(String patience) {
         long one = open("one");
         http.put(path("/v1/locks/", one, 1), "");
         http.put(path("/v1/locks/", open("other"), 1) + patience, "").isProblem(409, "locked", "no");
@@ -150,7 +150,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void whoWaitsIsToldThatTheNodeStops() {
+    void aWaiterIsToldThatTheNodeStops() {
         http.put(path("/v1/locks/", open("one"), 1), "");
         Mono<Response> waits = http.exchange("PUT", path("/v1/locks/", open("other"), 1) + "&wait=1m", "")
                 .cache();

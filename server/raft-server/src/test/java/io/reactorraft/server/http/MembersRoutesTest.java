@@ -17,7 +17,7 @@ class MembersRoutesTest {
     }
 
     @Test
-    void whoIsToBeNoVoterAsTheStatusShowsItGetsNoVote() {
+    void aMemberThatIsPutWithVoterFalseBecomesALearner() {
         put("[{\"id\":\"n1\",\"address\":\"a:1\"},{\"id\":\"n2\",\"address\":\"a:2\",\"voter\":false},"
                 + "{\"id\":\"n3\",\"address\":\"a:3\",\"voter\":true,\"learner\":false}]");
         assertThat(http.node.membership.members())

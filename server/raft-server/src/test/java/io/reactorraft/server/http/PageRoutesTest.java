@@ -53,7 +53,7 @@ class PageRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/page/", "/page", "/page/index.html", "/page/../page/main.js", "/page/%2e%2e/x", "//"})
-    void nothingElseIsServed(String path) {
+    void aPathThatIsNoFileOfThePageIsNotFound(String path) {
         http.get(path).isProblem(404, "not-found", "no");
     }
 

@@ -31,7 +31,7 @@ class ProbesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/v1/kv/a", "/v1/status"})
-    void untilThenEveryRequestIsPutOff(String path) {
+    void requestsGet503BeforeTheLogIsRecoveredAndWhileTheServerStops(String path) {
         HttpFixture.Response early = http.get(path);
         early.isProblem(503, "not-ready", "no");
         assertThat(early.header("retry-after")).isEqualTo("1");
@@ -46,7 +46,7 @@ class ProbesTest {
     }
 
     @Test
-    void readyIsWhoeverKnowsALeader() {
+    void aMemberIsReadyWhileItKnowsALeader() {
         http.running();
         assertThat(http.get("/readyz").status()).isEqualTo(200);
         assertThat(http.get("/readyz").body()).isEqualTo("[+]log ok\n[+]open ok\n[+]leader ok\n");
@@ -59,7 +59,7 @@ class ProbesTest {
 
     /** An update stops the next member as soon as this one is ready. */
     @Test
-    void whoStillCatchesUpIsNotReady() {
+    void aMemberThatStillCatchesUpIsNotReady() {
         http.behind();
         assertThat(http.get("/readyz").status()).isEqualTo(503);
         assertThat(http.get("/readyz").body()).contains("[-]leader has more than this member");
@@ -108,7 +108,7 @@ class ProbesTest {
     }
 
     @Test
-    void whoeverStopsIsNotReadyButLives() {
+    void aServerThatStopsIsNotReadyButLives() {
         http.running();
         http.gate.close("the server is stopping");
         http.gate.close("a later reason");
@@ -119,7 +119,7 @@ class ProbesTest {
     }
 
     @Test
-    void whoseLoopStallsIsToBeRestartedAndWhoIsBusyForAMomentIsNot() {
+    void aStalledLoopFailsTheLivenessProbeAndABrieflyBusyLoopDoesNot() {
         http.running();
         http.node.stall(Duration.ofSeconds(8));
         assertThat(http.get("/livez").status()).isEqualTo(200);

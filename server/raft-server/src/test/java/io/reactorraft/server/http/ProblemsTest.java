@@ -111,7 +111,7 @@ class ProblemsTest {
     }
 
     @Test
-    void oneThatOthersHaveChangedSinceIsNotWorthWaitingFor() {
+    void anOvertakenChangeOfTheMembersIsRefusedWithAnUnknownOutcome() {
         try (HttpFixture http = new HttpFixture().running()) {
             http.node.membership.failure = Mono.error(RefusedMembership.overtaken("others were asked for"));
             http.delete("/v1/members/n2").isProblem(409, "refused", "unknown");

@@ -274,7 +274,7 @@ class RefusalsTest {
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void isRefused(Refusal expected) {
+    void aWrongRequestIsRefusedWithItsProblemAndChangesNothing(Refusal expected) {
         try (HttpFixture http = new HttpFixture().running()) {
             http.node.time(NOW);
             http.put("/v1/kv/there", "1", "Idempotency-Key", UUID_4);
@@ -305,7 +305,7 @@ class RefusalsTest {
 
     @ParameterizedTest
     @MethodSource("withoutTheNode")
-    void isRefusedWithoutALeader(Refusal expected) {
+    void aRequestIsRefusedWithoutALeader(Refusal expected) {
         try (HttpFixture http = new HttpFixture().running()) {
             http.node.failing(new RaftException.NotLeader("nobody leads", null));
             Asked asked = expected.asked();
@@ -319,7 +319,7 @@ class RefusalsTest {
 
     @ParameterizedTest
     @MethodSource("withoutTheNode")
-    void isAnsweredInTimeByANodeThatIsNot(Refusal asking) {
+    void aRequestTimesOutIfTheNodeDoesNotAnswer(Refusal asking) {
         try (HttpFixture http = new HttpFixture(Duration.ofMillis(200), HttpSettings.Limits.DEFAULTS).running()) {
             AtomicBoolean reached = new AtomicBoolean();
             http.node.before(HttpFixture.neverTelling(reached));
@@ -338,7 +338,7 @@ class RefusalsTest {
 
     @ParameterizedTest
     @MethodSource("withoutTheNode")
-    void isRefusedBeforeTheLogIsRecovered(Refusal asking) {
+    void aRequestIsRefusedBeforeTheLogIsRecovered(Refusal asking) {
         try (HttpFixture http = new HttpFixture()) {
             Asked asked = asking.asked();
             Response response = http.send(

@@ -138,7 +138,7 @@ class RouterTest {
     }
 
     @Test
-    void onlyOldProtocolsMayLeaveItOut() throws IOException {
+    void onlyHttp10MayOmitTheHostHeader() throws IOException {
         assertThat(raw("GET /livez HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.").contains(" 200");
         assertThat(raw("GET /livez HTTP/1.1\r\nConnection: close\r\n\r\n")).startsWith("HTTP/1.1 400");
         assertThat(raw("GET /livez HTTP/1.0\r\nHost: evil.example\r\n\r\n")).contains(" 421");
@@ -219,7 +219,7 @@ class RouterTest {
     }
 
     @Test
-    void soDoesOneThatDoesNotSayHowMuchItSends() {
+    void aClientThatSendsTooMuchWithoutALengthStillGetsTheAnswer() {
         ByteBuf piece = Unpooled.wrappedBuffer(new byte[MIB / 16]);
         HttpClient.ResponseReceiver<?> response =
                 http.client().put().uri("/v1/kv/a").send(Flux.range(0, 64).map(each -> piece.retainedDuplicate()));

@@ -36,7 +36,7 @@ class StatusRouteTest {
     }
 
     @Test
-    void othersDoNotGuess() {
+    void aFollowerShowsNoProgressOfItsPeers() {
         try (HttpFixture http = new HttpFixture().running()) {
             http.node.leadership(4, Role.FOLLOWER, null);
             HttpFixture.Response status = http.get("/v1/status");
@@ -52,7 +52,7 @@ class StatusRouteTest {
     }
 
     @Test
-    void whoDiffersIsAnAlarmForAsLongAsItIsAMember() {
+    void aDivergentReplicaRaisesAnAlarmForAsLongAsItIsAMember() {
         try (HttpFixture http = new HttpFixture().running()) {
             http.node.membership.add(Member.voter("n2", "a:2")).block(HttpFixture.SOON);
             http.node.membership.add(Member.voter("n3", "a:3")).block(HttpFixture.SOON);

@@ -171,7 +171,7 @@ class ServerTest {
     }
 
     @Test
-    void aNodeThatFailsClosesTheDoorAndTellsWhy() {
+    void aServerWhoseNodeFailsRefusesRequestsAndReportsTheCause() {
         Server server = server(new HostPort("127.0.0.1", 0), null);
         HostPort address = requireNonNull(server.start().block(SOON)).http();
         StepVerifier.create(server.closed())

@@ -109,7 +109,7 @@ class RSocketAccessTest {
     }
 
     @Test
-    void theDataOfStrangersIsNotLookedAt() throws Exception {
+    void theDataOfAnUnauthorizedRequestIsNotParsed() throws Exception {
         assertThat(ask(connect(null, null), "kv.put", "{garbled", null)).contains("unauthenticated");
         assertThat(ask(connect("reads", null), "kv.put", "{garbled", null)).contains("forbidden");
         assertThat(ask(connect("reads", null), "kv.list", "{garbled", null)).contains("not-found");
@@ -136,7 +136,7 @@ class RSocketAccessTest {
     }
 
     @Test
-    void aCertificateStandsForATokenAndPlainTextForNothing() throws Exception {
+    void aCertificateReplacesATokenAndPlainTextIsRefused() throws Exception {
         assertThat(ask(connect(null, ours.issue("alice")), "kv.put", PUT, null)).contains("\"revision\":1");
         assertThat(ask(connect(null, ours.issue("bob")), "status", "", null)).contains("unauthenticated");
 

@@ -99,7 +99,7 @@ class RSocketClientsTest {
 
     /** As Spring Boot's own requester does. */
     @Test
-    void whoeverSpeaksCborIsAnsweredInCbor() throws IOException {
+    void aClientThatSpeaksCborIsAnsweredInCbor() throws IOException {
         RSocket client = connect("application/cbor", COMPOSITE);
         byte[] value = {0, 1, (byte) 0xFF};
         byte[] put = DataFormat.CBOR.bytes(Json.object().put("key", "a").put("value", value));

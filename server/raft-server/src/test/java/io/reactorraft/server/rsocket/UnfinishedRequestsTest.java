@@ -99,7 +99,7 @@ class UnfinishedRequestsTest {
     }
 
     @Test
-    void isSlowWhatIsIncompleteAtTwoLooks() {
+    void aRequestThatIsIncompleteAtTwoPollsIsSlow() {
         assertThat(requests.isAnySlow()).isFalse();
         send(requests, request(1, true, 10));
         assertThat(requests.isAnySlow()).isFalse();
@@ -115,7 +115,7 @@ class UnfinishedRequestsTest {
     }
 
     @Test
-    void isSlowAFrameThatDoesNotEnd() {
+    void aFrameThatDoesNotEndIsSlow() {
         requests.read(10);
         assertThat(requests.isAnySlow()).isFalse();
         assertThat(requests.isAnySlow()).isTrue();

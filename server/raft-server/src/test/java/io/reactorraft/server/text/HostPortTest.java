@@ -54,7 +54,7 @@ class HostPortTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0:1", "[::]:1", "*:1", "192.0.2.1:1"})
-    void andWhatIsNot(String text) throws UnknownHostException {
+    void wildcardAndRemoteAddressesAreNotLoopback(String text) throws UnknownHostException {
         assertThat(HostPort.parse(text).isLoopback()).isFalse();
     }
 

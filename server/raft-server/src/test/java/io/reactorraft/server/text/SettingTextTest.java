@@ -27,7 +27,7 @@ class SettingTextTest {
     }
 
     @Test
-    void whatIsInsideStays() {
+    void quotesAndDollarSignsInsideAValueStay() {
         assertThat(SettingText.clean("pa$$word ${x} 'a' b")).isEqualTo("pa$$word ${x} 'a' b");
         assertThat(SettingText.clean("\"a\",\"b\"")).isEqualTo("\"a\",\"b\"");
         assertThat(SettingText.clean("\"")).isEqualTo("\"");

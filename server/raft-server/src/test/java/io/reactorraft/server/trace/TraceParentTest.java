@@ -35,7 +35,7 @@ class TraceParentTest {
                 "00-00000000000000000000000000000000-b7ad6b7169203331-01",
                 "00-0AF7651916CD43DD8448EB211C80319C-b7ad6b7169203331-01"
             })
-    void anythingElseIsNoTrace(String text) {
+    void aMalformedHeaderIsNoTrace(String text) {
         assertThat(TraceParent.parse(text)).isNull();
     }
 

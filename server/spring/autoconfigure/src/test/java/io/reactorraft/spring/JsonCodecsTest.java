@@ -125,7 +125,7 @@ class JsonCodecsTest {
 
     @ParameterizedTest
     @MethodSource("both")
-    void bothWriteTheSameBytes(JsonCodecs json) {
+    void bothJacksonVersionsWriteTheSameBytes(JsonCodecs json) {
         Order order = new Order("a/1", 2, Status.PAID, Map.of(Status.OPEN, 1));
         assertThat(text(json.of(Order.class).encode(order)))
                 .isEqualTo("{\"counts\":{\"OPEN\":1},\"id\":\"a/1\",\"status\":\"PAID\",\"units\":2}");
@@ -155,7 +155,7 @@ class JsonCodecsTest {
     /** The first release wrote with the mapper of Spring Boot, and these are its bytes, from 3.5 and from 4.2. */
     @ParameterizedTest
     @MethodSource("both")
-    void bothReadWhatTheDefaultMappersOfSpringBootWrote(JsonCodecs json) {
+    void bothJacksonVersionsReadWhatTheDefaultMappersOfSpringBootWrote(JsonCodecs json) {
         Order order = new Order("a", 2, Status.PAID, Map.of(Status.OPEN, 1));
         Codec<Order> orders = json.of(Order.class);
         assertThat(read(orders, "{\"id\":\"a\",\"units\":2,\"status\":\"PAID\",\"counts\":{\"OPEN\":1}}"))

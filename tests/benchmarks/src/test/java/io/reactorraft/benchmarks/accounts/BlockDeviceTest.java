@@ -45,7 +45,7 @@ class BlockDeviceTest {
     }
 
     @Test
-    void aPartitionStandsForItsWholeDiskWhichAloneCountsFlushes() throws IOException {
+    void aPartitionIsResolvedToItsWholeDiskWhichAloneCountsFlushes() throws IOException {
         BlockDevice disk = BlockDevice.numbered("8:1", diskstats, sysDevBlock).orElseThrow();
         assertThat(disk.name()).isEqualTo("sda");
         assertThat(disk.work().flushes()).isEqualTo(55);

@@ -81,7 +81,7 @@ class HaltedApplierTest {
     }
 
     @Test
-    void aReplicaThatReplaysTheLogLaterPassesOverItToo() {
+    void aReplicaThatReplaysTheLogLaterPassesOverASkippedEntry() {
         VirtualCluster cluster = new VirtualCluster(63, 1).started();
         Told.of(cluster.node("n1").propose("poison")).after(cluster);
         Told.of(cluster.node("n1").skip(3)).after(cluster);
@@ -149,7 +149,7 @@ class HaltedApplierTest {
     }
 
     @Test
-    void whoAsksAnotherMemberHearsThatTheLeaderHasHalted() {
+    void aProposalAtAnotherMemberReportsThatTheLeaderHasHalted() {
         VirtualCluster cluster = new VirtualCluster(612, 1).started();
         cluster.pass(SECOND);
         Told.of(cluster.node("n1").membership().add(Member.learner("n2", "host2:7000")));
@@ -280,7 +280,7 @@ class HaltedApplierTest {
     }
 
     @Test
-    void whatFollowsItInItsStreamIsPassedOverToo() {
+    void commandsThatFollowASkippedEntryInItsStreamArePassedOver() {
         VirtualCluster cluster = new VirtualCluster(70, 3).started();
         cluster.pass(SECOND);
         String leader = cluster.leader();

@@ -53,7 +53,7 @@ class UndoneEntryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void itLeavesNothingBehindWithOrWithoutASnapshot(boolean hasSnapshot) {
+    void anUndoneEntryLeavesNothingBehindWithOrWithoutASnapshot(boolean hasSnapshot) {
         propose("before");
         if (hasSnapshot) {
             ALL.forEach(
@@ -68,7 +68,7 @@ class UndoneEntryTest {
     }
 
     @Test
-    void itLeavesNothingBehindAfterARestartEither() {
+    void anUndoneEntryLeavesNothingBehindAfterARestart() {
         propose("before");
         ALL.forEach(id -> cluster.snapshots(id).savesAfter(Mono.never())); // nothing but the log is left of it
         skipPoison(HALF);
@@ -116,7 +116,7 @@ class UndoneEntryTest {
     }
 
     @Test
-    void severalAreUndoneOneAfterTheOther() {
+    void severalEntriesAreUndoneOneAfterTheOther() {
         propose("before");
         skipPoison(HALF);
         propose("between");

@@ -70,7 +70,7 @@ class FirstMembersTest {
     /** n1 ran alone, and its list was made longer. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theOneThatHasDataLetsTheOthersIn(boolean isFirst) {
+    void theFounderThatHasDataLetsTheOthersIn(boolean isFirst) {
         VirtualCluster cluster = grown("n1");
         List<String> order = isFirst ? ALL : List.of("n2", "n3", "n1");
         order.forEach(id -> {
@@ -99,7 +99,7 @@ class FirstMembersTest {
     }
 
     @Test
-    void withoutALostOneTheOthersFoundWhereTheyAreToldTo() {
+    void theOtherFoundersBootstrapWithoutALostFounderIfTheyAreToldTo() {
         VirtualCluster cluster = new VirtualCluster(5, 3);
         cluster.foundWithout("n3");
         List.of("n1", "n2").forEach(cluster::start);
@@ -115,7 +115,7 @@ class FirstMembersTest {
     /** Killed or emptied while the first entry goes round, at any moment of it. */
     @ParameterizedTest
     @CsvSource({"n1, false", "n2, false", "n3, false", "n1, true", "n2, true", "n3, true"})
-    void whateverHappensToOneWhileTheyFoundTheGroupThereIsOneGroupOrAReason(String victim, boolean emptied) {
+    void aFounderThatIsKilledOrWipedDuringTheBootstrapRejoinsOrIsToldWhyNot(String victim, boolean emptied) {
         for (int millis = 1; millis < 260; millis += 23) {
             VirtualCluster cluster = new VirtualCluster(millis, 3);
             ALL.forEach(cluster::start);
@@ -144,7 +144,7 @@ class FirstMembersTest {
 
     /** The first entry names its disk, but never reached it. */
     @Test
-    void oneThatMissedTheFirstEntryFindsItsGroupAlthoughNobodyOnItsListBelongsToItAnyMore() {
+    void aFounderThatMissedTheFirstEntryFindsItsGroupAfterAllListedPeersHaveLeft() {
         VirtualCluster cluster = new VirtualCluster(9, 3);
         ALL.forEach(cluster::start);
         for (int i = 0; i < 1_000 && cluster.log("n1").lastIndex() == 0; i++) {
@@ -252,7 +252,7 @@ class FirstMembersTest {
 
     /** The list of each start is right, and the log's addresses are not. */
     @Test
-    void allComeBackAtNewAddresses() {
+    void allMembersComeBackAtNewAddresses() {
         VirtualCluster cluster = new VirtualCluster(11, 3).started();
         cluster.pass(SECOND);
         ALL.forEach(cluster::kill);

@@ -102,7 +102,7 @@ class ForcedNewClusterTest {
 
     /** They elect a leader, and take writes beside the new cluster. */
     @Test
-    void allAreToldIfAMajorityOfThoseLeftBehindGoesOn() {
+    void allNodesRaiseAnAlarmIfAMajorityOfThoseLeftBehindGoesOn() {
         VirtualCluster cluster = new VirtualCluster(17, 3).started();
         cluster.pass(SECOND);
         write(cluster, cluster.leader(), 0, 3);

@@ -28,7 +28,7 @@ class FoundingTest {
     private static final List<String> ALL = List.of("n1", "n2", "n3");
 
     @Test
-    void allBeginWithTheStateAndGoOnFromThere() {
+    void allFoundersBeginWithTheRestoredStateAndGoOnFromThere() {
         VirtualCluster cluster = restored(ALL).started();
         cluster.pass(SECOND);
         ALL.forEach(id -> assertThat(cluster.applied(id)).as(id).containsExactly("one", "two"));
@@ -102,7 +102,7 @@ class FoundingTest {
     }
 
     @Test
-    void oneThatWasNotRestoredIsWaitedForOrGivenUpAndAddedLater() {
+    void aFounderThatWasNotRestoredIsWaitedForOrGivenUpAndAddedLater() {
         VirtualCluster cluster = restored(List.of("n1", "n2"));
         ALL.forEach(cluster::start);
         cluster.pass(SECOND.multipliedBy(20));
@@ -123,7 +123,7 @@ class FoundingTest {
 
     /** Its state may be another one. */
     @Test
-    void oneThatTheGroupWasFoundedWithoutEndsAndKeepsItsDirectory() {
+    void aFounderThatTheGroupWasFoundedWithoutEndsAndKeepsItsDirectory() {
         VirtualCluster cluster = restored(ALL);
         cluster.foundWithout("n3");
         List.of("n1", "n2").forEach(cluster::start);
@@ -139,7 +139,7 @@ class FoundingTest {
 
     /** No handshake refuses a node of which the group has never heard, so the node finds out by itself. */
     @Test
-    void oneThatWasNotOnTheListOfTheFoundersEndsAndKeepsItsDirectory() {
+    void aNodeThatWasNotOnTheListOfTheFoundersEndsAndKeepsItsDirectory() {
         VirtualCluster cluster = new VirtualCluster(1, 2);
         List.of("n1", "n2").forEach(id -> found(cluster, id).value(cluster));
         cluster.started();
@@ -157,7 +157,7 @@ class FoundingTest {
 
     /** Nobody can tell whether it lacks something that it had acknowledged. */
     @Test
-    void oneThatIsRestoredAgainLaterEnds() {
+    void aFounderThatIsRestoredAgainLaterEnds() {
         VirtualCluster cluster = restored(ALL).started();
         cluster.pass(SECOND);
         cluster.kill("n3");
@@ -172,7 +172,7 @@ class FoundingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n2", "n3"})
-    void oneThatIsKilledWhileTheyFindEachOtherComesBack(String victim) {
+    void aFounderThatIsKilledDuringTheBootstrapComesBack(String victim) {
         for (int millis = 1; millis < 260; millis += 23) {
             VirtualCluster cluster = restored(ALL);
             ALL.forEach(cluster::start);
@@ -188,7 +188,7 @@ class FoundingTest {
 
     /** Commit 20b1e42 had two of them elect a leader, without the third. */
     @Test
-    void thoseThatHaveVotedBeforeGoOnWithoutTheRest() {
+    void foundersThatHaveVotedBeforeGoOnWithoutTheRest() {
         VirtualCluster cluster = restored(ALL);
         List.of("n1", "n2").forEach(id -> {
             HardState voted = HardState.newBuilder()
@@ -237,7 +237,7 @@ class FoundingTest {
     }
 
     @Test
-    void onlyOneOfTheFirstMembersBeginsWithIt() {
+    void aNodeThatIsNoFounderCannotBootstrapFromAState() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RaftNode.builder("n9", new VirtualCluster.Journal("n9"))
                         .dataDir(Path.of("nowhere"))

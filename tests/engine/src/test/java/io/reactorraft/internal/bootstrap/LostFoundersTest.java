@@ -25,7 +25,7 @@ class LostFoundersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void besideASurvivorTheyEndInsteadOfBeginningAnotherGroup(long seed) {
+    void besideASurvivorWipedFoundersEndInsteadOfBeginningAnotherGroup(long seed) {
         VirtualCluster cluster = written(seed);
         stop(cluster, "n1", "n2", "n3");
         long last = cluster.log("n1").lastIndex();
@@ -46,7 +46,7 @@ class LostFoundersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {61, 62, 63, 64, 65})
-    void besideASurvivorThatStillReadsItsLogTheyWaitForItsVerdict(long seed) {
+    void besideASurvivorThatStillReadsItsLogWipedFoundersWaitForItsVerdict(long seed) {
         VirtualCluster cluster = written(seed);
         stop(cluster, "n1", "n2", "n3");
         List.of("n2", "n3").forEach(id -> cluster.log(id).wipe());
@@ -66,7 +66,7 @@ class LostFoundersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14, 15})
-    void aForcedSurvivorLetsThemIn(long seed) {
+    void aForcedSurvivorLetsWipedFoundersIn(long seed) {
         VirtualCluster cluster = written(seed);
         stop(cluster, "n1", "n2", "n3");
         List.of("n2", "n3").forEach(id -> cluster.log(id).wipe());
@@ -82,7 +82,7 @@ class LostFoundersTest {
 
     /** It died before the first entry was on its disk, and comes back while it is to be removed. */
     @Test
-    void oneThatMissedTheFirstEntryIsAMemberUntilItIsRemoved() {
+    void aFounderThatMissedTheFirstEntryIsAMemberUntilItIsRemoved() {
         VirtualCluster cluster = new VirtualCluster(71, 3);
         cluster.log("n3").stall();
         cluster.started();
@@ -105,7 +105,7 @@ class LostFoundersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {21, 22, 23})
-    void whereTheyWereRemovedTheyAreToldSo(long seed) {
+    void wipedFoundersThatWereRemovedAreToldSo(long seed) {
         VirtualCluster cluster = written(seed);
         cluster.join("n4", "host1:7000", "host2:7000");
         cluster.join("n5", "host1:7000", "host2:7000");
@@ -130,7 +130,7 @@ class LostFoundersTest {
     }
 
     @Test
-    void oneThatWasReplacedIsAFounderTooAndComesBackWhereAnotherStillRefusesIt() {
+    void aReplacedFounderComesBackThoughALaggingPeerStillRefusesIt() {
         VirtualCluster cluster = written(31);
         String leader = cluster.leader();
         String lost = cluster.follower();
@@ -153,7 +153,7 @@ class LostFoundersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {41, 42, 43})
-    void whileTheSurvivorIsAwayTheyWaitForIt(long seed) {
+    void wipedFoundersWaitWhileTheSurvivorIsAway(long seed) {
         VirtualCluster cluster = written(seed);
         stop(cluster, "n1", "n2", "n3");
         long last = cluster.log("n1").lastIndex();
@@ -177,7 +177,7 @@ class LostFoundersTest {
 
     /** The operator takes n1 for lost, and it is not. */
     @Test
-    void aGroupThatWasFoundedWithoutTheSurvivorIsNotMergedWithIts() {
+    void aGroupThatWasFoundedWithoutTheSurvivorIsNotMergedWithTheSurvivorsGroup() {
         VirtualCluster cluster = written(45);
         stop(cluster, "n1", "n2", "n3");
         long last = cluster.log("n1").lastIndex();
@@ -198,7 +198,7 @@ class LostFoundersTest {
 
     /** Their logs have the same terms at the same indexes, and would be taken for one. */
     @Test
-    void aSoleOneThatBeganAnewIsNotMergedWithTheGroupThatItLeft() {
+    void aSoleFounderThatBeganAnewIsNotMergedWithTheGroupThatItLeft() {
         VirtualCluster cluster = new VirtualCluster(81, 1).started();
         cluster.join("n2", "host1:7000");
         cluster.join("n3", "host1:7000");
@@ -235,7 +235,7 @@ class LostFoundersTest {
 
     /** What it reads first names it as the only voter, by the disk that is lost, and nobody else. */
     @Test
-    void aSoleOneThatWasReplacedReadsTheGroupsLogPieceByPiece() {
+    void aSoleFounderThatWasReplacedReadsTheGroupsLogPieceByPiece() {
         VirtualCluster cluster = new VirtualCluster(82, 1)
                 .config(RaftConfig.defaults().withMaxAppendBytes(1).withKeepEntries(10_000))
                 .started();

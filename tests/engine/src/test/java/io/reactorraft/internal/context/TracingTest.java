@@ -90,7 +90,7 @@ class TracingTest {
     }
 
     @Test
-    void itsEndIsKnownBeforeItsCallerIsTold() {
+    void aSpanEndsBeforeTheCallerGetsItsResult() {
         VirtualCluster cluster = new VirtualCluster(92, 1).tracing(journal).started();
         Told.of(cluster.node("n1").propose("x").doOnNext(applied -> journal.lines.add("told")))
                 .after(cluster);
@@ -119,7 +119,7 @@ class TracingTest {
     }
 
     @Test
-    void whoLeavesBeforeTheAppendCancelsIt() {
+    void aCancelBeforeTheAppendEndsTheSpanAsCancelled() {
         VirtualCluster cluster = new VirtualCluster(94, 3).tracing(journal);
         Disposable left = cluster.start("n1").propose("x").subscribe(); // there is no quorum yet
         cluster.pass(Duration.ofMillis(200));
@@ -159,7 +159,7 @@ class TracingTest {
     }
 
     @Test
-    void oneThatThrowsDisturbsNoProposal() {
+    void aTracerThatThrowsDisturbsNoProposal() {
         Tracing broken = new Tracing() {
             @Override
             public Span proposal(String groupId, ContextView context) {

@@ -33,7 +33,7 @@ class BootstrapTest {
     private final Deployment pods = new Deployment();
 
     @Test
-    void bootstrapOneEmptyGroupOnceTheLastOneHasSettled() {
+    void instancesBootstrapOneEmptyGroupOnceTheLastOneHasSettled() {
         Pod first = pods.start();
         pods.pass(Duration.ofSeconds(5));
         List<Pod> all = List.of(first, pods.start(), pods.start());
@@ -56,7 +56,7 @@ class BootstrapTest {
     }
 
     @Test
-    void joinARunningGroupWithoutSettlingAndAreReadyOnceTheyHaveCaughtUp() {
+    void instancesJoinARunningGroupWithoutSettlingAndAreReadyOnceTheyHaveCaughtUp() {
         pods.await(pods.bootstrap(1).get(0).node.propose("kept"));
         Pod newcomer = pods.add(1);
         long before = pods.time.now(TimeUnit.MILLISECONDS);
@@ -69,7 +69,7 @@ class BootstrapTest {
     }
 
     @Test
-    void whoseOldListLacksAllMembersJoinTheMemberThatCallsBeforeTheyAreReady() {
+    void instancesWhoseOldListLacksAllMembersJoinTheMemberThatCallsBeforeTheyAreReady() {
         pods.await(pods.bootstrap(1).get(0).node.propose("kept"));
         Pod newcomer = pods.add(1);
         newcomer.list = () -> Mono.just(Set.of(newcomer.address));
@@ -81,7 +81,7 @@ class BootstrapTest {
     }
 
     @Test
-    void waitForASilentAddressUntilAnyOfThemIsToldNotTo() {
+    void instancesWaitForASilentAddressUntilAnyInstanceGetsAWaiver() {
         pods.listed.add("10.9.9.9:7001");
         List<Pod> all = List.of(pods.start(), pods.start());
         Pod worse = all.stream().max(Comparator.comparing(pod -> pod.node.id())).orElseThrow();
@@ -110,7 +110,7 @@ class BootstrapTest {
     }
 
     @Test
-    void askOnlySoManyAddressesAtATimeAndTheOthersInTheirTurn() {
+    void anInstanceAsksALimitedNumberOfAddressesAtATimeAndTheRestInTurn() {
         IntStream.rangeClosed(0, Questions.MAX_AT_ONCE).forEach(host -> pods.listed.add("10.9.9." + host + ":7001"));
         pods.hanging.addAll(pods.listed);
         Pod pod = pods.start();
@@ -125,7 +125,7 @@ class BootstrapTest {
     }
 
     @Test
-    void giveNoVoteToALearnerThatHasHalted() {
+    void instancesGiveNoVoteToALearnerThatHasHalted() {
         List<Pod> voters = pods.bootstrap(3);
         Pod halted = pods.start();
         pods.awaitGroup(pods.pods);
@@ -143,7 +143,7 @@ class BootstrapTest {
     }
 
     @Test
-    void forgetAWaiverInTime() {
+    void instancesForgetAWaiverInTime() {
         pods.listed.addAll(List.of("10.9.9.8:7001", "10.9.9.9:7001"));
         List<Pod> all = List.of(pods.start(), pods.start());
         pods.await(all.get(0).group().bootstrapWithout("10.9.9.9"));
@@ -156,7 +156,7 @@ class BootstrapTest {
     }
 
     @Test
-    void thatAreListedOnlyOnceTheyAreReadyNeverBootstrap() {
+    void instancesThatAreListedOnlyOnceTheyAreReadyNeverBootstrap() {
         Pod pod = pods.add(1);
         pods.listed.clear();
         pods.start(pod);
@@ -176,7 +176,7 @@ class BootstrapTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void thatAreListedOnlyAfterASlowStartOfTheApplicationNeverBootstrap(boolean tellsOfItsReadiness) {
+    void instancesThatAreListedOnlyAfterASlowStartOfTheApplicationNeverBootstrap(boolean tellsOfItsReadiness) {
         Pod pod = pods.add(1);
         pods.listed.clear();
         pods.start(pod);
@@ -196,7 +196,7 @@ class BootstrapTest {
     /** Before the instance is ready, and long after. */
     @ParameterizedTest
     @ValueSource(ints = {2, RolloutReadiness.PATIENCE_IN_SETTLE_TIMES + Listing.SETTLE_TIMES_AFTER_READINESS + 1})
-    void whoseListComesLateSettleAnew(int settleTimes) {
+    void instancesWhoseListComesLateSettleAnew(int settleTimes) {
         Pod pod = pods.add(1);
         pods.listed.clear();
         pods.start(pod);
@@ -212,7 +212,7 @@ class BootstrapTest {
     }
 
     @Test
-    void ofDifferentApplicationsRaiseAnAlarmWhileTheyShareAGroup() {
+    void instancesOfDifferentApplicationsRaiseAnAlarmWhileTheyShareAGroup() {
         pods.bootstrap(1); // names no application, as earlier releases do
         pods.tags = Map.of(Discovery.APPLICATION_TAG, "orders");
         Pod orders = pods.start();
@@ -231,7 +231,7 @@ class BootstrapTest {
     }
 
     @Test
-    void sayWhatIsWrongWithTheListAndGoOnOnceItWorks() {
+    void instancesSayWhatIsWrongWithTheListAndGoOnOnceItWorks() {
         Pod pod = pods.add(1);
         Discovery sound = pod.list;
         pods.start(pod);
@@ -258,7 +258,7 @@ class BootstrapTest {
     }
 
     @Test
-    void ofTwoVersionsBeginWithTheOneThatAllKnow() {
+    void instancesOfTwoVersionsBeginWithTheVersionThatAllKnow() {
         for (int newer = 0; newer < 2; newer++) { // one of the two is the founder
             Deployment mixed = new Deployment();
             List<Pod> all = List.of(mixed.start(mixed.add(2 - newer)), mixed.start(mixed.add(1 + newer)));
@@ -273,7 +273,7 @@ class BootstrapTest {
     }
 
     @Test
-    void thatPrepareToStopNeitherJoinNorAgreeToABootstrap() {
+    void instancesThatPrepareToStopNeitherJoinNorAgreeToABootstrap() {
         Pod leaving = pods.start();
         Pod other = pods.start();
         pods.await(leaving.node.prepareToStop());
@@ -288,7 +288,7 @@ class BootstrapTest {
     }
 
     @Test
-    void refuseChangesOfTheMembersByHand() {
+    void instancesRefuseChangesOfTheMembersByHand() {
         Pod pod = pods.bootstrap(1).get(0);
 
         assertThatThrownBy(() -> pods.await(pod.node.membership().add(Member.voter("x", "x:1"))))
@@ -296,7 +296,7 @@ class BootstrapTest {
     }
 
     @Test
-    void stopInEveryPhaseAndLeaveNoDirectory() {
+    void instancesStopInEveryPhaseAndLeaveNoDirectory() {
         Pod unstarted = pods.add(1);
         pods.await(unstarted.node.stop());
         pods.listed.clear();

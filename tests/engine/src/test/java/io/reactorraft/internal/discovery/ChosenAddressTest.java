@@ -17,21 +17,21 @@ class ChosenAddressTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @Test
-    void takesTheHostAtWhichTheNodeListens() {
+    void theAddressHasTheHostAtWhichTheNodeListens() {
         StepVerifier.create(ChosenAddress.towards("", "127.0.0.2:7005", 0))
                 .expectNext("127.0.0.2:7005")
                 .verifyComplete();
     }
 
     @Test
-    void neverTellsOthersAWildcard() {
+    void theAddressIsNeverAWildcard() {
         StepVerifier.create(ChosenAddress.towards("localhost", "0.0.0.0:7005", 0))
                 .assertNext(address -> assertThat(address).endsWith(":7005").doesNotStartWith("0."))
                 .verifyComplete();
     }
 
     @Test
-    void leavesATakenPortUnlessThatPortIsSet() throws IOException {
+    void aTakenPortIsAvoidedUnlessThatPortIsSet() throws IOException {
         URI first = URI.create("tcp://" + ChosenAddress.towards("", null, 0).block(SOON));
         try (ServerSocket taken = new ServerSocket(first.getPort(), 1, InetAddress.getByName(first.getHost()))) {
             StepVerifier.create(ChosenAddress.towards("", null, 0))
@@ -44,7 +44,7 @@ class ChosenAddressTest {
     }
 
     @Test
-    void takesAFreePortForPortZeroAndListensThere() {
+    void portZeroGivesAFreePortForBothTheAddressAndTheListener() {
         String address =
                 String.valueOf(ChosenAddress.towards("", "127.0.0.1:0", 7005).block(SOON));
         assertThat(address).matches("127\\.0\\.0\\.1:[1-9]\\d+").doesNotEndWith(":7005");
@@ -54,7 +54,7 @@ class ChosenAddressTest {
     }
 
     @Test
-    void saysSoIfAStoreOnLoopbackLeadsToAnOuterAddress() {
+    void anOuterAddressThatIsChosenForAStoreOnLoopbackIsLogged() {
         Mono<String> chosen = ChosenAddress.towards("localhost", null, 7005);
         String address = String.valueOf(chosen.block(SOON));
         assumeFalse(address.startsWith("127."), "this machine has no outer address");

@@ -36,7 +36,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void beginsAtOnceWithoutARecord() {
+    void aGroupBeginsAtOnceWithoutARecord() {
         Pod pod = pods.start();
         pass(1);
 
@@ -46,7 +46,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void makesOneCallASecondWhileIdle() {
+    void anIdleGroupCallsTheStoreOnceASecond() {
         List<Pod> all = pods.bootstrap(7);
         pass(15);
         store.calls = 0;
@@ -58,7 +58,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void stopsServingWithoutTheStoreAndGoesOnWithIt() {
+    void aGroupStopsServingWithoutTheStoreAndGoesOnWithIt() {
         List<Pod> all = pods.bootstrap(3);
         Pod leader = pods.leader();
         AtomicInteger atWork = new AtomicInteger();
@@ -90,7 +90,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void getsALeaderThatReachesTheStore() {
+    void aGroupGetsALeaderThatReachesTheStore() {
         pods.bootstrap(1);
         pods.store = new SwitchedStore(store.records);
         Pod learner = pods.start();
@@ -105,7 +105,7 @@ class GroupLeaseTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void goesOnWithEitherOfTwo(int dying) {
+    void aGroupOfTwoGoesOnWithEitherMember(int dying) {
         List<Pod> two = pods.bootstrap(2);
         Pod survivor = two.get(1 - dying);
         pass(2);
@@ -120,7 +120,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void isContinuedByTheSurvivorAndNotByANewcomer() {
+    void aGroupIsContinuedByTheSurvivorAndNotByANewcomer() {
         List<Pod> three = pods.bootstrap(3);
         pods.await(three.get(1).node.propose("kept"));
         pass(1);
@@ -137,7 +137,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void waitsForASurvivorWhoseWorkHangsOnlySoLong() {
+    void aNewcomerWaitsALimitedTimeForASurvivorWhoseWorkHangs() {
         List<Pod> three = pods.bootstrap(3);
         three.get(1).group().onMembershipEnd(Mono::never);
         three.get(0).kill();
@@ -152,7 +152,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void removesAMemberThatStaysSilent() {
+    void aGroupRemovesAMemberThatStaysSilent() {
         List<Pod> two = pods.bootstrap(2);
         two.get(1).kill();
 
@@ -164,7 +164,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void letsNobodyInWhoHasACopyOfTheStore() {
+    void anInstanceWithACopyOfTheStoreCannotJoinTheGroup() {
         Pod production = pods.bootstrap(1).get(0);
         SwitchedStore copy = new SwitchedStore(new InMemoryGroupStore());
         store.dump("").forEach(copy::put);
@@ -182,7 +182,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void keepsANewcomerUnreadyThatCannotReachIt() {
+    void aNewcomerThatCannotReachTheGroupStaysUnready() {
         Pod member = pods.bootstrap(1).get(0);
         pods.isolate(member);
         Pod newcomer = pods.start();
@@ -194,7 +194,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void raisesAnAlarmAndKeepsItsStateIfTheRecordIsDeleted() {
+    void aGroupRaisesAnAlarmAndKeepsItsStateIfTheRecordIsDeleted() {
         Pod pod = pods.bootstrap(1).get(0);
         pods.await(pod.node.propose("kept"));
 
@@ -207,7 +207,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void keepsANewcomerUnreadyBesideAMemberThatLacksTheStore() {
+    void aNewcomerStaysUnreadyBesideAMemberThatCannotReachTheStore() {
         pods.bootstrap(1);
         store.isAway = true;
         pass(8);
@@ -232,7 +232,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void isNotBegunByAnInstanceThatTheLastGroupCouldNotReach() {
+    void aGroupIsNotBegunByAnInstanceThatTheLastGroupCouldNotReach() {
         Pod laptop = laptopAfterItsPodHasStopped();
         Pod next = pods.start();
         pass(300);
@@ -242,7 +242,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void isNotBegunByAnInstanceThatNeverReachedTheLastGroup() {
+    void aGroupIsNotBegunByAnInstanceThatNeverReachedTheLastGroup() {
         Pod pod = pods.bootstrap(1).get(0);
         Pod laptop = pods.start();
         pods.isolate(laptop);
@@ -258,7 +258,7 @@ class GroupLeaseTest {
     }
 
     @Test
-    void isBegunByThatInstanceIfNoOtherComes() {
+    void anInstanceThatWasUnreachableBeginsAGroupIfNoOtherInstanceComes() {
         Pod laptop = laptopAfterItsPodHasStopped();
 
         pods.until(laptop::leads);

@@ -50,7 +50,7 @@ class RecordAgeTest {
 
     @ParameterizedTest
     @CsvSource({"60, false, 0, 500", "60, true, 2500, 3000", "12, false, 2500, 3500", "4, false, 3000, 5000"})
-    void shortensTheWaitAfterACrash(int secondsAgo, boolean vanishes, long leastMillis, long mostMillis) {
+    void theAgeShortensTheWaitAfterACrash(int secondsAgo, boolean vanishes, long leastMillis, long mostMillis) {
         Pod dead = pods.bootstrap(1).get(0);
         dead.kill();
         if (vanishes) {
@@ -62,7 +62,7 @@ class RecordAgeTest {
     }
 
     @Test
-    void isUnknownWithoutAClock() {
+    void theAgeIsUnknownWithoutAClock() {
         store.clock = Mono.empty();
         pods.bootstrap(1).get(0).kill();
         pass(60);
@@ -72,7 +72,7 @@ class RecordAgeTest {
     }
 
     @Test
-    void isUnknownIfTheClockFails() {
+    void theAgeIsUnknownIfTheClockFails() {
         pods.bootstrap(1).get(0).kill();
         pass(60);
         store.clock = Mono.error(new IllegalStateException("no such function"));
@@ -81,7 +81,7 @@ class RecordAgeTest {
     }
 
     @Test
-    void doesNotCountIfAnOlderReleaseHasCopiedIt() {
+    void theAgeDoesNotCountIfAnOlderReleaseHasRenewedTheRecord() {
         pods.bootstrap(1).get(0).kill();
         pass(60);
         store.edit(record -> record.setRenewals(record.getRenewals() + 1));
@@ -90,7 +90,7 @@ class RecordAgeTest {
     }
 
     @Test
-    void doesNotCountIfTheRecordWasTurnedBack() {
+    void theAgeDoesNotCountIfTheRecordWasTurnedBack() {
         Pod member = pods.bootstrap(1).get(0);
         SortedMap<String, GroupStore.Versioned> backup = store.dump("");
         pass(60);
@@ -113,7 +113,7 @@ class RecordAgeTest {
     }
 
     @Test
-    void costsOneCallInTenSeconds() {
+    void trackingTheAgeCostsOneCallInTenSeconds() {
         pods.bootstrap(3);
         pass(15);
         store.calls = 0;
@@ -123,7 +123,7 @@ class RecordAgeTest {
     }
 
     @Test
-    void isNotNeededToTakeOverDespiteRareErrors() {
+    void aTakeoverWithoutAClockSucceedsDespiteRareReadErrors() {
         store.clock = Mono.empty();
         Pod dead = pods.bootstrap(1).get(0);
         dead.state.words.addAll(Collections.nCopies(16, "x".repeat(1 << 18)));

@@ -38,7 +38,7 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void waitsOutANetworkThatFails() {
+    void aNewInstanceWaitsOutANetworkThatFails() {
         pods.isolate(old);
         Pod pod = pods.start();
 
@@ -50,7 +50,7 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void goesOnAfterThePatienceThatIsSet() {
+    void aNewInstanceBecomesReadyAfterThePatienceThatIsSet() {
         pods.readiness = new ReadinessConfig(true, Duration.ofSeconds(30));
         Pod pod = pods.add(1);
         pods.hanging.addAll(pods.listed);
@@ -64,7 +64,7 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void staysUnreadyForAsLongAsAHandshakeIsRefused() {
+    void aNewInstanceStaysUnreadyForAsLongAsAHandshakeIsRefused() {
         pods.clusterId = "other";
         Pod pod = pods.start();
 
@@ -78,7 +78,7 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void staysUnreadyForAsLongAsALeaderCalls() {
+    void aNewInstanceStaysUnreadyForAsLongAsALeaderCalls() {
         pods.hanging.add(old.address);
 
         Pod pod = pods.start();
@@ -88,7 +88,7 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void waitsOutAnEmptyListAndSpendsNoPatienceOnFailedLookUps() {
+    void aNewInstanceWaitsOutAnEmptyListAndSpendsNoPatienceOnFailedLookUps() {
         Pod pod = pods.add(1);
         Discovery sound = pod.list;
         pods.listed.clear();
@@ -105,7 +105,7 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void isReadyEarlyBesideAClosedPortUnlessThatIsSwitchedOff() {
+    void aNewInstanceIsReadyEarlyBesideAClosedPortUnlessThatIsSwitchedOff() {
         old.kill();
         Pod early = pods.start();
         pods.readiness = new ReadinessConfig(false, null);
@@ -119,7 +119,7 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void withoutEarlyReadinessWaitsOutAnOldListThatLacksAllMembers() {
+    void withoutEarlyReadinessANewInstanceWaitsOutAnOldListThatLacksAllMembers() {
         pods.readiness = new ReadinessConfig(false, null);
         Pod pod = pods.add(1);
         pods.listed.remove(pod.address);

@@ -22,7 +22,7 @@ class SelfManagedBuilderTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @Test
-    void needsToBeToldThatAStateMayBeLost() {
+    void theBuilderNeedsToBeToldThatAStateMayBeLost() {
         assertThatThrownBy(() -> RaftNode.builder(NOBODY, new Words(1)).build())
                 .hasMessageContainingAll("Words", "stateMayBeLost()");
         assertThatThrownBy(() ->
@@ -31,7 +31,7 @@ class SelfManagedBuilderTest {
     }
 
     @Test
-    void refusesWhatBelongsToFixedMembersAndTheOtherWayRound() {
+    void theBuilderRefusesWhatBelongsToFixedMembersAndTheOtherWayRound() {
         assertThatThrownBy(() -> RaftNode.builder(NOBODY).members("n1=host:1").build())
                 .hasMessageContaining("members(...) is for groups with fixed members");
         assertThatThrownBy(() ->
@@ -43,7 +43,7 @@ class SelfManagedBuilderTest {
     }
 
     @Test
-    void makesAStandaloneNodeThatNeedsNeitherPortNorDirectory() {
+    void theBuilderMakesAStandaloneNodeThatNeedsNeitherPortNorDirectory() {
         Words words = new Words(1);
         RaftNode<String, String> node =
                 RaftNode.standalone(words).part("part", new Words(2)).build();

@@ -35,7 +35,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void beginsAgainFromItsStateAndItsStreamsGoOn() {
+    void aSurvivorBeginsAgainFromItsStateAndItsStreamsGoOn() {
         List<Pod> all = pods.bootstrap(3);
         Pod survivor = pods.leader();
         String firstId = survivor.node.id();
@@ -65,7 +65,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void carriesNoSessionProposalOrReadOver() {
+    void aNodeCarriesNoSessionProposalOrReadIntoItsNextGroup() {
         List<Pod> all = pods.bootstrap(3);
         Session<String, String> session = pods.await(pods.leader().node.session());
         Pod survivor = loseTheMajority(all);
@@ -86,7 +86,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void agreesToNoBootstrapBeforeItsHeldWorkIsCancelled() {
+    void aNodeAgreesToNoBootstrapBeforeItsHeldWorkIsCancelled() {
         Pod survivor = loseTheMajority(pods.bootstrap(3));
         Sinks.Empty<Void> cancelled = Sinks.empty();
         survivor.group().onMembershipEnd(cancelled::asMono);
@@ -103,7 +103,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void waitsForVotersThatAreStillListedUntilItIsToldNotTo() {
+    void aNodeWaitsForVotersThatAreStillListedUntilItIsToldNotTo() {
         List<Pod> all = pods.bootstrap(3);
         Pod survivor = pods.leader();
         List<Pod> dead = all.stream().filter(pod -> !pod.equals(survivor)).toList();
@@ -118,7 +118,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void bootstrapsWithTheVersionThatWasInForce() {
+    void aNodeBootstrapsWithTheVersionThatWasInForce() {
         Pod old = pods.bootstrap(1).get(0);
         Pod newer = pods.start(pods.add(2));
         pods.awaitGroup(List.of(old, newer));
@@ -133,7 +133,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void takesAHaltedStateForNone() {
+    void aSurvivorWithAHaltedStateBootstrapsAnEmptyGroup() {
         List<Pod> all = pods.bootstrap(3);
         pods.await(pods.leader().node.propose("sound"));
         Pod survivor = pods.leader();
@@ -149,7 +149,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void takesAHalfRestoredStateForNone() {
+    void aSurvivorWithAHalfRestoredStateBootstrapsAnEmptyGroup() {
         Pod founder = pods.bootstrap(1).get(0);
         pods.await(founder.node.propose("half"));
         Pod newcomer = pods.add(1);
@@ -168,7 +168,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void rejoinsItsGroupAfterItWasRemoved() {
+    void aNodeRejoinsItsGroupAfterItWasRemoved() {
         List<Pod> all = pods.bootstrap(4);
         Pod away = all.stream().filter(pod -> !pod.leads()).findFirst().orElseThrow();
         String firstId = away.node.id();
@@ -188,7 +188,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void savesNothingIfItHasMissedAGroupThatCarriedItsStateOn() {
+    void aNodeSavesNothingIfItHasMissedAGroupThatCarriedItsStateOn() {
         assertThat(savedAfterMissing(FirstSnapshot.MAX_SOURCES - 1)).isEmpty();
         assertThat(savedAfterMissing(FirstSnapshot.MAX_SOURCES)).hasSize(1);
     }
@@ -216,7 +216,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void savesItsStateAndYieldsToAYoungerGroup() {
+    void aNodeSavesItsStateAndYieldsToAYoungerGroup() {
         List<Pod> older = pods.bootstrap(3);
         pods.await(pods.leader().node.propose("of the older"));
         meetYoungerGroup();
@@ -233,7 +233,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void namesOnlyTheLatestSavedStates() {
+    void aNodeNamesOnlyTheLatestSavedStates() {
         Pod first = pods.bootstrap(1).get(0);
         pods.await(first.node.propose("of the older"));
         for (int yielded = 0; yielded <= KeptMachines.MAX_NAMED_FILES; yielded++) {

@@ -112,7 +112,7 @@ class StoredClaimsTest {
     }
 
     @Test
-    void leaveTheRecordOfAnIdleGroup() {
+    void claimsLeaveTheRecordOfAnIdleGroup() {
         Pod pod = leaderWith(10, 200);
         pass(5);
         promise(3, "changed", 900);
@@ -130,7 +130,7 @@ class StoredClaimsTest {
     /** The limits are 16 pieces, a piece for each 2 KiB, and as many bytes as the base began with. */
     @ParameterizedTest
     @CsvSource({"8, 1000, 1000, 17", "100, 1000, 1000, 50", "100, 1000, 51000, 3"})
-    void areWrittenAnewOnceTheirBaseIsFull(int claims, int bytes, int changedBytes, int mostPieces) {
+    void claimsAreWrittenAnewOnceTheirBaseIsFull(int claims, int bytes, int changedBytes, int mostPieces) {
         Pod pod = leaderWith(claims, bytes);
         pass(1);
         String writer = store.record().getClaimsBase().getWriter();
@@ -150,12 +150,12 @@ class StoredClaimsTest {
 
     @Test
     @FullCampaign
-    void getNoMoreThan2048FurtherPieces() {
-        areWrittenAnewOnceTheirBaseIsFull(20, 262_000, 1_400, 20 + 2_048);
+    void claimsGetNoMoreThan2048FurtherPieces() {
+        claimsAreWrittenAnewOnceTheirBaseIsFull(20, 262_000, 1_400, 20 + 2_048);
     }
 
     @Test
-    void areNotMixedUpByAPieceThatLandsLate() {
+    void claimsAreNotMixedUpByAPieceThatLandsLate() {
         Pod pod = leaderWith(100, 1_000);
         List<Mono<Boolean>> late = new ArrayList<>();
         store.aroundWrite = (name, write) -> name.startsWith("claims-")
@@ -173,7 +173,7 @@ class StoredClaimsTest {
     }
 
     @Test
-    void areWrittenAnewIfTheStoreWasTurnedBack() {
+    void claimsAreWrittenAnewIfTheStoreWasTurnedBack() {
         Pod pod = leaderWith(100, 1_000);
         SortedMap<String, GroupStore.Versioned> backup = store.dump("");
         promise(0, "second", 5_000);
@@ -187,7 +187,7 @@ class StoredClaimsTest {
     }
 
     @Test
-    void raiseTheAlarmIfTheProgramCannotUseThem() {
+    void claimsRaiseTheAlarmIfTheProgramCannotUseThem() {
         pods.await(leaderWith(1, 100).node.stop());
         SortedMap<String, GroupStore.Versioned> before = store.dump("");
         knowsAllClaims = false;
@@ -205,7 +205,7 @@ class StoredClaimsTest {
     /** Each piece of the state or of the claims takes 2 s, and a stop has 10 s. */
     @ParameterizedTest
     @CsvSource({"3, SAVED", "8, SAVED_EARLIER"})
-    void areStoredWithTheEndOfTheGroupOnASlowLink(int pieces, GroupBegan.Origin origin) {
+    void claimsAreStoredWithTheEndOfTheGroupOnASlowLink(int pieces, GroupBegan.Origin origin) {
         Pod pod = leaderWith(20, 100_000);
         store.aroundWrite = (name, write) ->
                 name.equals("group") ? write : write.delaySubscription(Duration.ofSeconds(2), pods.time);

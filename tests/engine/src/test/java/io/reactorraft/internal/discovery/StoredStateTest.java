@@ -43,7 +43,7 @@ class StoredStateTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 5})
-    void outlastsInstancesThatStopTogether(int count) {
+    void theStateOutlastsInstancesThatStopTogether(int count) {
         List<Pod> all = pods.bootstrap(count);
         long term = pods.await(all.get(0).node.propose("kept")).term();
         pods.await(Flux.fromIterable(all).flatMap(pod -> pod.node.stop()).then());
@@ -58,7 +58,7 @@ class StoredStateTest {
     }
 
     @Test
-    void isSavedSoonAfterAChangeAndReplacesTheOneBefore() {
+    void theStateIsSavedSoonAfterAChangeAndReplacesTheOneBefore() {
         Pod pod = pods.bootstrap(1).get(0);
         pods.await(pod.node.propose("kept"));
         pass(4);
@@ -75,7 +75,7 @@ class StoredStateTest {
     }
 
     @Test
-    void isSavedByASurvivorThatStopsBeforeTheTakeover() {
+    void theStateIsSavedByASurvivorThatStopsBeforeTheTakeover() {
         List<Pod> two = pods.bootstrap(2);
         pods.await(two.get(0).node.propose("kept"));
         pass(1);
@@ -86,7 +86,7 @@ class StoredStateTest {
     }
 
     @Test
-    void holdsAStopUpOnlySoLongIfTheStoreIsAway() {
+    void savingTheStateDelaysAStopForALimitedTimeIfTheStoreIsAway() {
         Pod pod = pods.bootstrap(1).get(0);
         pods.await(pod.node.propose("lost"));
         store.isAway = true;
@@ -100,7 +100,7 @@ class StoredStateTest {
     }
 
     @Test
-    void raisesAnAlarmBeforeItIsTooLarge() {
+    void theStateRaisesAnAlarmBeforeItIsTooLarge() {
         Pod pod = pods.bootstrap(1).get(0);
         String mebibyte = "x".repeat(1 << 20);
         pod.state.words.addAll(Collections.nCopies(25, mebibyte));
@@ -125,7 +125,7 @@ class StoredStateTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"group", "state-"})
-    void isNeverOverwrittenIfItIsDamaged(String prefix) {
+    void theStateIsNeverOverwrittenIfItIsDamaged(String prefix) {
         leaveBehind(1, "kept");
         SortedMap<String, GroupStore.Versioned> whole = store.dump(prefix);
         whole.forEach((name, row) -> store.put(
@@ -145,7 +145,7 @@ class StoredStateTest {
     }
 
     @Test
-    void isRefusedByAnOlderProgramUntilTheReset() {
+    void aNewerStateIsRefusedByAnOlderProgramUntilTheReset() {
         leaveBehind(2, "newer");
         Pod older = pods.start();
         pass(60);
@@ -159,7 +159,7 @@ class StoredStateTest {
     }
 
     @Test
-    void keepsAnOlderProgramUnreadyAlsoAfterACrash() {
+    void aNewerStateKeepsAnOlderProgramUnreadyAfterACrash() {
         Pod newer = pods.start(pods.add(2));
         pass(15);
         newer.kill();
@@ -173,7 +173,7 @@ class StoredStateTest {
     }
 
     @Test
-    void isNotGivenUpForARecordFromABackup() {
+    void theStateIsNotGivenUpForARecordFromABackup() {
         leaveBehind(1, "old");
         SortedMap<String, GroupStore.Versioned> backup = store.dump("group");
         Pod later = pods.bootstrap(1).get(0);
@@ -190,7 +190,7 @@ class StoredStateTest {
     }
 
     @Test
-    void isSavedWithoutAPauseOnceAllInstancesLeave() {
+    void theStateIsSavedWithoutAPauseOnceAllInstancesLeave() {
         Pod pod = pods.bootstrap(1).get(0);
         pods.await(pod.node.prepareToStop().then(pod.node.propose("kept")));
         pass(3);

@@ -39,7 +39,7 @@ class TemporaryDirectoriesTest {
     }
 
     @Test
-    void goWithTheirMembershipAndAfterAKilledProcess() throws IOException {
+    void directoriesOfAnEndedMembershipAndOfAKilledProcessAreRemoved() throws IOException {
         Path ofKilled = ofProcess(1);
         Path ofRunning = ofProcess(2);
         Path foreign = Files.createDirectory(parent.resolve("reactor-raft-data"));
@@ -57,7 +57,7 @@ class TemporaryDirectoriesTest {
     }
 
     @Test
-    void thatCannotBeMadeSayWhatToMount() throws IOException {
+    void theErrorForADirectoryThatCannotBeMadeSaysWhatToMount() throws IOException {
         Path file = Files.createFile(parent.resolve("file"));
 
         assertThatThrownBy(() -> new TemporaryDirectories(file).create(ID).block(LIMIT))
@@ -67,7 +67,7 @@ class TemporaryDirectoriesTest {
     /** As on a full volume, the directory can be made and its file cannot: a path has 4,095 characters at most. */
     @EnabledOnOs(OS.LINUX)
     @Test
-    void thatAreHalfMadeAreRemoved() {
+    void aHalfMadeDirectoryIsRemoved() {
         Path data = Objects.requireNonNull(
                 new TemporaryDirectories(parent).create(ID).block(LIMIT));
         int length = 4_095 - data.toString().length() + parent.toString().length() + "/data".length();
@@ -83,7 +83,7 @@ class TemporaryDirectoriesTest {
     }
 
     @Test
-    void keepNoFileOfAStateThatFails() {
+    void aStateThatFailsWhileItIsSavedLeavesNoFile() {
         SortedMap<String, Flux<ByteBuffer>> states = new TreeMap<>(Map.of("", Flux.error(new IOException("broken"))));
 
         assertThatThrownBy(
@@ -93,7 +93,7 @@ class TemporaryDirectoriesTest {
     }
 
     @Test
-    void holdASavedStateThatRestoresAStateMachine() {
+    void aSavedStateRestoresAStateMachine() {
         Words saved = new Words(1);
         IntStream.range(0, 12).forEach(word -> saved.words.add("word " + word));
         SortedMap<String, Flux<ByteBuffer>> states =

@@ -13,7 +13,7 @@ class EnvelopeTest {
     private static final ByteString BODY = ByteString.copyFromUtf8("a body");
 
     @Test
-    void noticesEachFlippedBitAndEachCut() {
+    void anEnvelopeNoticesEachFlippedBitAndEachCut() {
         byte[] sealed = Envelope.seal("group", BODY).array();
         assertThat(Envelope.open("group", ByteBuffer.wrap(sealed))).isEqualTo(BODY);
         for (int bit = 0; bit < 8 * sealed.length; bit++) {
@@ -26,13 +26,13 @@ class EnvelopeTest {
     }
 
     @Test
-    void noticesTheBytesOfAnotherRecord() {
+    void anEnvelopeNoticesTheBytesOfAnotherRecord() {
         assertThatThrownBy(() -> Envelope.open("state-1-2-a.1-0", Envelope.seal("state-1-2-a.1-1", BODY)))
                 .hasMessageContaining("is damaged");
     }
 
     @Test
-    void namesALaterFormat() {
+    void anEnvelopeNamesALaterFormat() {
         ByteBuffer later = Envelope.seal("group", BODY).putInt(0, 2).putInt(4, Envelope.checksum(2, "group", BODY));
 
         assertThatThrownBy(() -> Envelope.open("group", later))

@@ -25,7 +25,7 @@ class FastFailoverTest {
 
     @ParameterizedTest
     @ValueSource(longs = {91, 92, 93, 94, 95})
-    void whoeverIsFirstByRankTakesOverFromALeaderWhoseProcessIsGone(long seed) {
+    void theFirstVoterByRankTakesOverFromALeaderWhoseProcessIsGone(long seed) {
         VirtualCluster cluster = settled(new VirtualCluster(seed, 5));
         String gone = cluster.leader();
         List<String> others = others(cluster, gone);
@@ -38,7 +38,7 @@ class FastFailoverTest {
     /** The kernel closes the connections of a dead process one after another. Two that stood at once would split the vote. */
     @ParameterizedTest
     @ValueSource(longs = {104, 105, 106, 107, 108})
-    void whoeverIsFirstByRankTakesOverThoughItHearsOfItLast(long seed) {
+    void theFirstVoterByRankTakesOverThoughItLearnsOfTheLossLast(long seed) {
         VirtualCluster cluster = settled(new VirtualCluster(seed, 3));
         String gone = cluster.leader();
         List<String> others = others(cluster, gone);
@@ -53,7 +53,7 @@ class FastFailoverTest {
     /** The first by rank asks in vain, for the second is away and the last still trusts the leader: the third has the moment it stands. */
     @ParameterizedTest
     @ValueSource(longs = {109, 110, 111, 112, 113, 114, 115, 116})
-    void whoeverTriesAgainLeavesTheOthersTheirTurn(long seed) {
+    void aVoterThatTriesAgainLeavesTheOthersTheirTurn(long seed) {
         VirtualCluster cluster = settled(new VirtualCluster(seed, 5));
         String gone = cluster.leader();
         List<String> others = others(cluster, gone);
@@ -73,7 +73,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void withoutItTheGroupWaitsForItsPatienceToEnd() {
+    void withoutAReportThatTheLeaderIsGoneTheGroupWaitsForTheElectionTimeout() {
         VirtualCluster cluster = settled(new VirtualCluster(96, 3));
         String gone = cluster.leader();
         cluster.network.isolate(gone);
@@ -100,7 +100,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void theLeadersNextMessageEndsIt() {
+    void theLeadersNextMessageEndsAMistakenFailover() {
         VirtualCluster cluster = settled(new VirtualCluster(100, 3));
         String leader = cluster.leader();
         String mistaken = others(cluster, leader).get(0);
@@ -112,7 +112,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void whoGetsNoAnswerAsksFiveTimesAndThenWaitsLikeAnybody() {
+    void aVoterThatGetsNoAnswerAsksFiveTimesAndThenWaitsForItsTimeout() {
         VirtualCluster cluster = settled(new VirtualCluster(101, 3));
         String leader = cluster.leader();
         String alone = others(cluster, leader).get(0);

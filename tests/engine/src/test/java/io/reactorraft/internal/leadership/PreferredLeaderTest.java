@@ -254,7 +254,7 @@ class PreferredLeaderTest {
     }
 
     @Test
-    void aStopOrATransferByHandDoesNotWaitBehindIt() {
+    void aTransferByHandDoesNotWaitBehindAHandoverForAPriority() {
         RaftNode<String, Long> leader = begin(0, 1, 0);
         drainOf(leader);
         pass(15);

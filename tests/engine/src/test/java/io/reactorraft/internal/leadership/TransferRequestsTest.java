@@ -123,7 +123,7 @@ class TransferRequestsTest {
     }
 
     @Test
-    void toWhoeverLeadsIsDoneAtOnce() {
+    void aTransferToTheCurrentLeaderIsDoneAtOnce() {
         VirtualCluster cluster = new VirtualCluster(53, 3).started();
         long term = cluster.node(cluster.leader()).status().leadership().term();
         Told<Leadership> told = Told.of(cluster.node(cluster.leader()).transferLeadership(cluster.leader()));
@@ -131,7 +131,7 @@ class TransferRequestsTest {
     }
 
     @Test
-    void toNobodyItIsRefusedByName() {
+    void aTransferToAnUnknownMemberIsRefusedByName() {
         VirtualCluster cluster = new VirtualCluster(54, 3).started();
         cluster.pass(SECOND);
         for (String asked : List.of(cluster.leader(), cluster.follower())) {
@@ -163,7 +163,7 @@ class TransferRequestsTest {
     }
 
     @Test
-    void withoutALeaderOrOnANodeThatHasEndedItSaysSo() {
+    void aTransferFailsWithoutALeaderOrOnANodeThatHasEnded() {
         VirtualCluster cluster = new VirtualCluster(56, 3);
         RaftNode<String, Long> alone = cluster.start("n1");
         cluster.pass(SECOND);

@@ -120,7 +120,7 @@ class UnfitLeaderTest {
     }
 
     @Test
-    void oneLateLookIsNoStall() {
+    void oneLatePollIsNoStall() {
         health.update(SECOND.toNanos() * 5, false, false, false, null);
         assertThat(health.mayCampaign())
                 .as("the answer may wait behind the tick")
@@ -146,7 +146,7 @@ class UnfitLeaderTest {
     }
 
     @Test
-    void whoHadToStandForElectionHandsOverAgainAtOnceAsSoonAsSomebodyIsThere() {
+    void anUnfitLeaderThatHadToCampaignHandsOverAsSoonAsItHasASuccessor() {
         health.update(0, false, true, false, null);
         assertThat(handover.isDue(0, () -> true)).isTrue();
         handover.standsForElection();

@@ -52,7 +52,7 @@ class FullDiskTest {
 
     @ParameterizedTest
     @ValueSource(longs = {91, 92, 93, 94})
-    void aNodeWithAFullDiskVotesAndDoesNotStand(long seed) {
+    void aNodeWithAFullDiskVotesAndDoesNotCampaign(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
         String dead = cluster.leader();
         String full = cluster.follower();

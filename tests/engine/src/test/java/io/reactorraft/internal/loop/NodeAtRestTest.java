@@ -20,7 +20,7 @@ class NodeAtRestTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n2", "n3"})
-    void itsLoopGoesRoundAThirdAsOften(String id) {
+    void theLoopOfARestingNodeGoesRoundAThirdAsOften(String id) {
         cluster.pass(Duration.ofSeconds(5));
 
         long turns = IntStream.range(0, 1_000)
@@ -36,7 +36,7 @@ class NodeAtRestTest {
 
     /** What is lost while the group was at rest is sent again as soon as ever. */
     @Test
-    void whatComesUpEndsItsRest() {
+    void aProposalEndsTheLeadersRest() {
         String leader = cluster.leader();
         for (int i = 0; i < 10; i++) {
             cluster.network.lose(message -> false);
@@ -63,7 +63,7 @@ class NodeAtRestTest {
     /** The next tick is soon enough for it, but not the one behind a rest. */
     @ParameterizedTest
     @ValueSource(ints = {0, 100, 200})
-    void whoAsksForAChangeOfTheMembersWaitsForNoRest(int millisIntoIt) {
+    void aChangeOfTheMembersDoesNotWaitForTheEndOfARest(int millisIntoIt) {
         cluster.pass(Duration.ofSeconds(5).plusMillis(millisIntoIt));
         String leader = cluster.leader();
         long before = cluster.log(leader).lastIndex();
@@ -76,7 +76,7 @@ class NodeAtRestTest {
 
     /** What wakes a follower between two ticks comes after time that is over, and costs no patience with a leader just heard. */
     @Test
-    void itsPatienceIsWhole() {
+    void restingDoesNotShortenAFollowersElectionTimeout() {
         cluster.pass(Duration.ofSeconds(5));
         String leader = cluster.leader();
         String follower = cluster.follower();

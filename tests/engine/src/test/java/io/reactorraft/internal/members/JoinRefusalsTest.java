@@ -99,7 +99,7 @@ class JoinRefusalsTest {
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void eachIsToldWithinItsTimeAndChangesNothing(Refusal refusal) {
+    void eachRefusalIsReportedWithinItsTimeAndChangesNothing(Refusal refusal) {
         VirtualCluster cluster = new VirtualCluster(1, 3).started();
         cluster.pass(SECOND);
         refusal.before.accept(cluster);
@@ -134,7 +134,7 @@ class JoinRefusalsTest {
     }
 
     @Test
-    void whoIsCalledBackHasToBeWhoAsked() {
+    void aJoinIsRefusedIfAnotherNodeAnswersTheCallBack() {
         VirtualCluster cluster = new VirtualCluster(5, 3).started();
         cluster.network.answers("host4:7000", "n2");
         Told<Ending> ended = Told.of(cluster.joinAnew("n4", "host1:7000").closed());
@@ -150,7 +150,7 @@ class JoinRefusalsTest {
     }
 
     @Test
-    void whoIsCalledBackHasToHaveTheDiskOfTheOneWhoAsked() throws InvalidProtocolBufferException {
+    void aJoinIsRefusedIfTheNodeThatIsCalledBackHasAnotherDisk() throws InvalidProtocolBufferException {
         VirtualCluster cluster = new VirtualCluster(6, 3).started();
         cluster.network.isolate("n1");
         cluster.joinAnew("n4", "host1:7000");
@@ -179,7 +179,7 @@ class JoinRefusalsTest {
     /** It has read a part of the log before, in which the leader was another member, and is sent the rest once it is let in. */
     @ParameterizedTest
     @EnumSource(names = {"NOT_YET", "REMOVED", "WIPED"})
-    void whoTakesItsLeaderForAStrangerIsCalledBackAgain(Verdict verdict) {
+    void aNewcomerThatTakesItsLeaderForAStrangerIsCalledBackAgain(Verdict verdict) {
         VirtualCluster cluster = new VirtualCluster(8, 3).started();
         cluster.network.refuses("host4:7000", new Transport.Refusal(verdict, "the group knows another 'n1'"));
         Told<Ending> ended =
@@ -194,7 +194,7 @@ class JoinRefusalsTest {
 
     /** An old list of members may have it as one that was removed; while nobody leads nobody can tell who is right. */
     @Test
-    void oneThatRefusesIsNotBelievedWhileAnotherTakesTheRequest() {
+    void aSeedThatRefusesIsNotBelievedWhileAnotherTakesTheRequest() {
         VirtualCluster cluster = new VirtualCluster(10, 3).started();
         cluster.network.refuses("host1:7000", new Transport.Refusal(Verdict.REMOVED, "'n4' was removed", 7));
         stop("n1").accept(cluster);
@@ -210,7 +210,7 @@ class JoinRefusalsTest {
 
     /** Who joins at the same time reads of the group before its own time, too. */
     @Test
-    void oneThatDoesNotSayHowMuchItKnowsIsNotBelieved() {
+    void aSeedThatDoesNotSayHowMuchItKnowsIsNotBelieved() {
         VirtualCluster cluster = new VirtualCluster(11, 3).started();
         cluster.network.refuses("host1:7000", new Transport.Refusal(Verdict.REMOVED, "'n4' was removed"));
         Told<Ending> ended = Told.of(cluster.joinAnew("n4", "host1:7000").closed());
@@ -222,7 +222,7 @@ class JoinRefusalsTest {
     }
 
     @Test
-    void whoBelongsToAnotherClusterIsNotCalledBackForEver() {
+    void aNewcomerThatBelongsToAnotherClusterIsNotCalledBackForEver() {
         VirtualCluster cluster = new VirtualCluster(9, 3).started();
         cluster.network.refuses(
                 "host4:7000", new Transport.Refusal(Verdict.WRONG_CLUSTER, "it belongs to the cluster 'other'"));
@@ -232,7 +232,7 @@ class JoinRefusalsTest {
     }
 
     @Test
-    void whoHasNoVerdictYetHasRefusedNobody() {
+    void aNewcomerKeepsAskingASeedThatHasNoVerdictYet() {
         VirtualCluster cluster = new VirtualCluster(7, 3).started();
         String seed = cluster.member("n1").address();
         cluster.network.refuses(seed, new Transport.Refusal(Verdict.NOT_YET, "'n1' is still starting"));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class LetInWithoutAnAnswerTest {
 
     @Test
-    void whoIsAddedBySomebodyElseStaysAlthoughNobodyAnsweredItself() {
+    void aNodeThatIsAddedByAMemberStaysThoughItsOwnRequestGotNoAnswer() {
         VirtualCluster cluster = new VirtualCluster(7, 3).started();
         cluster.join("n4", "host9:7000"); // nobody is there
         cluster.node("n1").membership().add(cluster.member("n4")).subscribe();
@@ -32,7 +32,7 @@ class LetInWithoutAnAnswerTest {
 
     /** Its disk is slow, so the entry that lets it in is long in coming; but no leader talks to whom it has not let in. */
     @Test
-    void whoIsLedAlreadyWaitsForTheLogAndNotForAnAnswer() {
+    void aNodeThatAlreadyHasALeaderWaitsForTheLogAndNotForAnAnswer() {
         VirtualCluster cluster = new VirtualCluster(9, 3).started();
         cluster.join("n4", "host9:7000"); // nobody is there
         cluster.pass(Duration.ofSeconds(1));
@@ -51,7 +51,7 @@ class LetInWithoutAnAnswerTest {
 
     /** It dials nobody, as it knows nobody, and its leader talks to it no more: so it has to ask again. */
     @Test
-    void whoIsRemovedBeforeItHasReadAnythingIsToldSo() {
+    void aNodeThatIsRemovedBeforeItHasReadAnythingIsToldSo() {
         VirtualCluster cluster = new VirtualCluster(10, 3).started();
         Told<Ending> ended = Told.of(ledWithoutALog(cluster).closed());
         remove(cluster);
@@ -64,7 +64,7 @@ class LetInWithoutAnAnswerTest {
     }
 
     @Test
-    void whoIsStartedAgainBeforeItHasReadAnythingAsksAgain() {
+    void aNodeThatIsStartedAgainBeforeItHasReadAnythingAsksAgain() {
         VirtualCluster cluster = new VirtualCluster(12, 3).started();
         ledWithoutALog(cluster);
         cluster.kill("n4");
@@ -75,7 +75,7 @@ class LetInWithoutAnAnswerTest {
     }
 
     @Test
-    void whoIsLetInWaitsForALeaderHoweverLongThereIsNone() {
+    void aNodeThatIsLetInWaitsForALeaderHoweverLongThereIsNone() {
         VirtualCluster cluster = new VirtualCluster(13, 3).started();
         Told<Ending> ended = Told.of(ledWithoutALog(cluster).closed());
         List.of("n1", "n2", "n3").forEach(cluster::kill);

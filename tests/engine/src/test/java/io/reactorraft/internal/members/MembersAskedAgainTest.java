@@ -26,7 +26,7 @@ class MembersAskedAgainTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void whoRemovesTheLeaderHearsThatItIsDone(long seed) {
+    void aFollowerThatRemovesTheLeaderHearsThatItIsDone(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
         cluster.pass(SECOND);
         String leader = cluster.leader();
@@ -66,7 +66,7 @@ class MembersAskedAgainTest {
     }
 
     @Test
-    void whereNobodyLeadsItIsSaidWithinTwoElectionTimeouts() {
+    void aRequestWithoutALeaderFailsWithinTwoElectionTimeouts() {
         VirtualCluster cluster = new VirtualCluster(31, 3).started();
         cluster.pass(SECOND);
         String alone = cluster.follower();
@@ -207,7 +207,7 @@ class MembersAskedAgainTest {
     }
 
     @Test
-    void whoWaitsForMembersThatAreNotWantedAnyMoreIsToldAtOnce() {
+    void aCallerThatWaitsForMembersThatAreNotWantedAnyMoreIsToldAtOnce() {
         VirtualCluster cluster = new VirtualCluster(47, 3).started();
         cluster.pass(SECOND);
         Membership membership = cluster.node(cluster.leader()).membership();
@@ -345,7 +345,7 @@ class MembersAskedAgainTest {
     }
 
     @Test
-    void whoeverIsWaitedForIsNamed() {
+    void aRequestThatTimesOutNamesTheMemberThatItWaitsFor() {
         VirtualCluster cluster = new VirtualCluster(52, 3).started();
         cluster.pass(SECOND);
         String leader = cluster.leader();

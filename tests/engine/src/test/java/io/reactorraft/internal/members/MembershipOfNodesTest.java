@@ -41,7 +41,7 @@ class MembershipOfNodesTest {
     }
 
     @Test
-    void oneThatJoinsAfterTheLogWasCompactedBeginsWithASnapshot() {
+    void aNodeThatJoinsAfterTheLogWasCompactedBeginsWithASnapshot() {
         RaftConfig often = RaftConfig.defaults()
                 .withSnapshotEntries(20)
                 .withSnapshotPause(Duration.ofMillis(100))
@@ -135,7 +135,7 @@ class MembershipOfNodesTest {
     }
 
     @Test
-    void aLeaderThatIsToGoTriesAnotherHeirWhereTheFirstCannotLead() {
+    void aLeaderThatIsToGoTriesAnotherSuccessorWhereTheFirstCannotLead() {
         VirtualCluster cluster = new VirtualCluster(29, 3).started();
         cluster.pass(SECOND);
         String leader = cluster.leader();

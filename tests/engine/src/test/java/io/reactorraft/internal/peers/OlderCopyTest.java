@@ -18,7 +18,7 @@ class OlderCopyTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void itIsRefusedLikeALostDisk(long seed) {
+    void anOlderCopyIsRefusedLikeALostDisk(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
         write(cluster, "a");
         String follower = cluster.follower();
@@ -38,7 +38,7 @@ class OlderCopyTest {
 
     /** The write is on the old leader's disk, which is away, and was on the one that went back in time. */
     @Test
-    void itElectsNobodyWhoLacksWhatItHadAcknowledged() {
+    void anOlderCopyElectsNoLeaderThatLacksAcknowledgedEntries() {
         VirtualCluster cluster = new VirtualCluster(5, 3).started();
         cluster.network.askPeers();
         write(cluster, "a");
@@ -86,7 +86,7 @@ class OlderCopyTest {
 
     /** It lacks only what nobody was told of. */
     @Test
-    void whoeverCrashesAndHoldsAllThatItHadAcknowledgedIsWelcome() {
+    void aMemberThatCrashesAndHoldsAllThatItHadAcknowledgedIsWelcome() {
         VirtualCluster cluster = new VirtualCluster(6, 3).started();
         write(cluster, "a");
         String follower = cluster.follower();

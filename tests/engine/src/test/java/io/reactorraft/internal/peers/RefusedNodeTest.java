@@ -99,7 +99,7 @@ class RefusedNodeTest {
     }
 
     @Test
-    void aPeerThatLagsBehindDoesNotEndAMemberThatNobodyLeadsEither() {
+    void aPeerThatLagsBehindDoesNotEndAMemberWithoutALeader() {
         VirtualCluster cluster = new VirtualCluster(89, 3).started();
         cluster.pass(SECOND);
         String leader = cluster.leader();

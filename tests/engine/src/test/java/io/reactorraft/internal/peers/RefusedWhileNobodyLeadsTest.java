@@ -38,7 +38,7 @@ class RefusedWhileNobodyLeadsTest {
 
     /** Only a leader has certainly heard of that. */
     @Test
-    void nobodyEndsOneThatMayHaveBeenAddedAgain() {
+    void aNodeThatMayHaveBeenAddedAgainDoesNotEnd() {
         VirtualCluster cluster = new VirtualCluster(7, 3).started();
         cluster.pass(Duration.ofSeconds(1));
         Told<List<Member>> removed =
@@ -88,7 +88,7 @@ class RefusedWhileNobodyLeadsTest {
     }
 
     @Test
-    void whoIsRefusedAndNobodyLeadsItEnds() {
+    void aMemberWithoutALeaderEndsIfBothPeersRefuseIt() {
         VirtualCluster cluster = new VirtualCluster(6, 3).started();
         cluster.kill("n2");
         cluster.kill("n3");

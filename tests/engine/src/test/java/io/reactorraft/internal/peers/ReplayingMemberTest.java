@@ -52,7 +52,7 @@ class ReplayingMemberTest {
     }
 
     @Test
-    void whoseStateMachineHasHaltedLetsOthersInAtOnce() {
+    void aMemberWhoseStateMachineHasHaltedLetsOthersInAtOnce() {
         VirtualCluster cluster = new VirtualCluster(83, 3).started();
         write(cluster, "poison for n1");
         cluster.pass(SECOND.multipliedBy(2));
@@ -98,7 +98,7 @@ class ReplayingMemberTest {
     }
 
     @Test
-    void whoMissedItsOwnRemovalBelievesOneThatHasReadAsMuch() {
+    void aMemberThatMissedItsOwnRemovalBelievesAPeerThatHasReadAsMuch() {
         VirtualCluster cluster = written(86);
         cluster.network.isolate("n3");
         cluster.pass(SECOND.multipliedBy(4));

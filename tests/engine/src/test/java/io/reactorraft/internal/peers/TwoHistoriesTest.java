@@ -22,7 +22,7 @@ class TwoHistoriesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void whoeverStillHasTheWritesIsKeptApartAndBothSaySo(long seed) {
+    void aMemberThatStillHasTheLostWritesIsQuarantinedAndBothSidesReportIt(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
         write(cluster, "a", "n1", "n2", "n3");
         cluster.kill("n1");

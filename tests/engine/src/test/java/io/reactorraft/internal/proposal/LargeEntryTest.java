@@ -32,7 +32,7 @@ class LargeEntryTest {
     }
 
     @Test
-    void soIsOneThatTheLogOfAnotherMemberCannotHold() {
+    void aCommandThatTheLogOfAnotherMemberCannotHoldIsRejected() {
         VirtualCluster cluster = new VirtualCluster(182, 3).started();
         says(cluster, cluster.follower(), LIMIT);
         cluster.pass(SECOND.multipliedBy(2));

@@ -31,7 +31,7 @@ class LeftStreamTest {
     }
 
     @Test
-    void isToldNoErrorThatReactorWouldLogAsLost() {
+    void aCancelledStreamGetsNoErrorThatReactorWouldLogAsDropped() {
         VirtualCluster cluster = new VirtualCluster(120, 3).started();
         List<Throwable> told = new ArrayList<>();
         cluster.network.isolate("n1");

@@ -78,7 +78,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void aStopMayLookAtAnyMomentWhetherAnythingIsOnItsWay() {
+    void aStopMayCheckAtAnyMomentWhetherAnythingIsOnItsWay() {
         AtomicBoolean looks = new AtomicBoolean();
         AtomicBoolean over = new AtomicBoolean();
         Mono<Void> looking = Mono.fromRunnable(() -> {

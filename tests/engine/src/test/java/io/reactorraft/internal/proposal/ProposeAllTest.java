@@ -180,7 +180,7 @@ class ProposeAllTest {
     }
 
     @Test
-    void whereItStaysFullTheCallerIsToldInTheEnd() {
+    void aStreamFailsAfterTheTimeLimitIfTheInboxStaysFull() {
         VirtualCluster cluster = new VirtualCluster(91, 1)
                 .config(RaftConfig.defaults().withMaxPendingProposals(1).withRequestTimeout(Duration.ofSeconds(2)))
                 .started();

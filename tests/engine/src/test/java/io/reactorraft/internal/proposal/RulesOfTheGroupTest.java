@@ -58,7 +58,7 @@ class RulesOfTheGroupTest {
     }
 
     @Test
-    void whoDoesNotKnowTheRulesAppliesNothingAndSaysWhy() {
+    void aNodeThatDoesNotKnowTheRulesAppliesNothingAndSaysWhy() {
         VirtualCluster cluster = new VirtualCluster(162, 1);
         cluster.upgrade("n1", 2);
         cluster.started();

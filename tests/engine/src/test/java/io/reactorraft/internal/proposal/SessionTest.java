@@ -51,7 +51,7 @@ class SessionTest {
     }
 
     @Test
-    void withoutASessionTheSameRetryAppliesTwice() {
+    void aRetryWithoutASessionAppliesTheCommandTwice() {
         VirtualCluster cluster = new VirtualCluster(3, 3).started();
         cluster.pass(SECOND);
         String follower = cluster.follower();
@@ -110,7 +110,7 @@ class SessionTest {
 
     /** The second try comes behind a command whose caller had heard of the first, so the group has forgotten its outcome. */
     @Test
-    void whoTriesTwiceAtOnceHearsWhatBecameOfTheOtherTry() {
+    void twoConcurrentTriesOfOneCommandGetTheSameResult() {
         VirtualCluster cluster = new VirtualCluster(41, 3).started();
         cluster.pass(Duration.ofMillis(1_005 - cluster.time.now(TimeUnit.MILLISECONDS) % 100)); // right behind a tick
         String leader = cluster.member(cluster.leader()).address();
@@ -221,7 +221,7 @@ class SessionTest {
     /** Whether it leaves before the entry is appended, on its way to the leader, or before the answer is back. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 8, 10})
-    void whoLeavesWhileItsSessionOpensLeavesNone(int millis) {
+    void aCallerThatCancelsWhileItsSessionOpensLeavesNoSession(int millis) {
         VirtualCluster cluster = new VirtualCluster(43, 3).started();
         cluster.pass(SECOND);
         List<Session<String, Long>> opened = new ArrayList<>();
@@ -236,7 +236,7 @@ class SessionTest {
     }
 
     @Test
-    void oneThatOpensAfterItsTimeIsClosedAgain() {
+    void aSessionThatOpensAfterItsTimeIsClosedAgain() {
         RaftConfig config = VirtualCluster.CONFIG.withRequestTimeout(Duration.ofMillis(200));
         VirtualCluster cluster = new VirtualCluster(44, 1).config(config).started();
         cluster.pass(SECOND);

@@ -65,7 +65,7 @@ class SkipCheckTest {
     }
 
     @Test
-    void theAlarmAlsoComesIfALeadersSnapshotUndoesTheEntry() {
+    void aMemberRaisesAnAlarmIfALeadersSnapshotUndoesAnEntryThatItHadApplied() {
         long index = acknowledgedByN1Alone();
         cluster.network.isolate("n1");
         cluster.pass(ELECTIONS);

@@ -71,7 +71,7 @@ class TimeOfTheLogTest {
     }
 
     @Test
-    void norDoesTheClockOfANewLeader() {
+    void theWrongClockOfANewLeaderDoesNotMoveTheTimeOfTheLog() {
         VirtualCluster cluster = started(172, 3);
         String wrong = cluster.follower();
         cluster.clock(wrong, BEGIN.plus(DAY));
@@ -110,7 +110,7 @@ class TimeOfTheLogTest {
     }
 
     @Test
-    void itIsNotSetBackBeforeAllMembersKnowHow() {
+    void theTimeIsNotSetBackBeforeAllMembersKnowHow() {
         VirtualCluster cluster = started(174, 3);
         String old = cluster.follower();
         says(cluster, old, 0);

@@ -103,7 +103,7 @@ class LeaseReadTest {
 
     /** The monotonic clock stands still with its machine. */
     @Test
-    void soDoesOneWhoseMachineWasSuspended() {
+    void aLeaderWhoseMachineWasSuspendedDuringAReadAsksTheQuorum() {
         asksTheQuorumAfter((cluster, leader) -> cluster.clock(leader, Duration.ofSeconds(2)));
     }
 
@@ -191,7 +191,7 @@ class LeaseReadTest {
     }
 
     @Test
-    void whoIsAloneNeedsNoAnswers() {
+    void aSoleVoterServesALeaseReadAtOnce() {
         VirtualCluster cluster = leased(135, 1);
         Told<Integer> read = Told.of(cluster.node("n1").read(Consistency.LEASE, () -> 1));
         cluster.pass(Duration.ofMillis(5));
@@ -242,7 +242,7 @@ class LeaseReadTest {
     /** The commit index is not synced. A machine that lost power may not know that the decision was committed. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void soDoesOneThatHasForgottenWhatWasCommitted(boolean decided) {
+    void aRestartedNodeThatLostItsCommitIndexWaitsIfItsLogHasADecisionForLeases(boolean decided) {
         VirtualCluster cluster = new VirtualCluster(139, 1).started();
         cluster.pass(SECOND);
         HardState before = cluster.log("n1").hardState("default");

@@ -51,7 +51,7 @@ class ManyReadsTest {
 
     /** Reactor throws an error of this kind at the source instead of handing it to the subscriber. */
     @Test
-    void whoeverAsksHearsThatAClassIsMissing() {
+    void aReaderGetsTheErrorOfAMissingClass() {
         VirtualCluster cluster = new VirtualCluster(143, 3).started();
         Told<Integer> read =
                 Told.of(cluster.node(cluster.leader()).read(() -> 1).map(seen -> {

@@ -18,7 +18,7 @@ class ReadsAtTheStartTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theyWaitForWhatTheDiskHolds(boolean inASnapshot) {
+    void staleReadsWaitForWhatTheDiskHolds(boolean inASnapshot) {
         VirtualCluster cluster = new VirtualCluster(181, 1).started();
         for (int i = 0; i < 5; i++) {
             Told.of(cluster.node("n1").propose("w" + i)).after(cluster).value();

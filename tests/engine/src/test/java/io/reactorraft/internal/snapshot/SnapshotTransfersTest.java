@@ -106,7 +106,7 @@ class SnapshotTransfersTest {
     }
 
     @Test
-    void oneThatDoesNotGetThereIsReportedSoThatTheFollowerDoesNotStarve() {
+    void aSnapshotThatDoesNotGetThereIsReportedSoThatTheFollowerDoesNotStarve() {
         transfers.send(install(3).toBuilder().setTo("n3").build());
         assertThat(transfers.oldestOutgoing()).isNotNull();
         time.advanceTimeBy(SOON);
@@ -124,7 +124,7 @@ class SnapshotTransfersTest {
     }
 
     @Test
-    void ofTwoToOnePeerOnlyTheLaterOneIsReported() {
+    void onlyTheLaterOfTwoSnapshotsToOnePeerIsReported() {
         transfers.send(install(3).toBuilder().setTo("n3").build());
         transfers.send(install(4).toBuilder().setTo("n3").build());
         time.advanceTimeBy(SOON);

@@ -35,7 +35,7 @@ class SnapshotsOfNodesTest {
             .withKeepEntries(2);
 
     @Test
-    void thatThereIsNoStateJustNowIsNoFailureThatPutsTheNextSnapshotOff() {
+    void requestsThatAHaltedNodeRefusesDoNotDelayTheNextSnapshot() {
         RaftConfig often = RaftConfig.defaults().withSnapshotEntries(5).withSnapshotPause(Duration.ofSeconds(10));
         VirtualCluster cluster = new VirtualCluster(77, 1).config(often).started();
         RaftNode<String, Long> node = cluster.node("n1");
@@ -54,7 +54,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void oneThatIsAskedForHoldsEverythingAcknowledgedBefore() {
+    void aSnapshotThatIsAskedForHoldsEverythingAcknowledgedBefore() {
         VirtualCluster cluster = new VirtualCluster(1, 1).started();
         cluster.pass(SECOND); // the leader has noted the data ids
         write(cluster, "n1", 0, 30);
@@ -68,7 +68,7 @@ class SnapshotsOfNodesTest {
     /** On each member, and though one is being taken that was captured before the write. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void oneHoldsTheWriteThatWasAcknowledgedJustBefore(long seed) {
+    void aSnapshotHoldsTheWriteThatWasAcknowledgedJustBefore(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
         cluster.pass(SECOND);
         for (int i = 0; i < 5; i++) {
@@ -103,7 +103,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void oneIsTakenOfWhatAMemberHasIfNoLeaderAnswers() {
+    void aSnapshotIsTakenOfWhatAMemberHasIfNoLeaderAnswers() {
         VirtualCluster cluster = new VirtualCluster(76, 3).started();
         write(cluster, cluster.leader(), 0, 3);
         String alone = cluster.follower();
@@ -114,7 +114,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void whereNothingWasAppliedSinceTheLastOneThatOneIsTheAnswer() {
+    void aRequestGetsTheLastSnapshotIfNothingWasAppliedSince() {
         VirtualCluster cluster = new VirtualCluster(2, 1).started();
         cluster.pass(SECOND);
         write(cluster, "n1", 0, 3);
@@ -127,7 +127,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void thoseWhoAskWhileOneIsBeingTakenAreToldOfThatOne() {
+    void concurrentRequestsShareOneSnapshot() {
         VirtualCluster cluster = new VirtualCluster(3, 1).started();
         write(cluster, "n1", 0, 3);
         cluster.log("n1").syncTime(SECOND);
@@ -139,7 +139,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void oneThatCannotBeWrittenChangesNothingAndTheNextOneMay() {
+    void aSnapshotThatCannotBeWrittenChangesNothingAndTheNextOneMay() {
         VirtualCluster cluster = new VirtualCluster(4, 1).started();
         write(cluster, "n1", 0, 3);
         cluster.snapshots("n1").savesAfter(Mono.error(new IllegalStateException("no space left")));
@@ -151,7 +151,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void theyAreTakenByEntriesWithAPauseBetweenAndTheLogBehindTheOlderOneGoes() {
+    void snapshotsAreTakenByEntriesWithAPauseBetweenAndTheLogBehindTheOlderOneGoes() {
         VirtualCluster cluster = new VirtualCluster(5, 1).config(OFTEN).started();
         write(cluster, "n1", 0, 19);
         assertThat(cluster.snapshots("n1").saved()).isEqualTo(1);
@@ -169,7 +169,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void theyAreTakenByBytesOfTheLogAndNoSoonerThanTheLastOneIsLarge() {
+    void snapshotsAreTakenByBytesOfTheLogAndNoSoonerThanTheLastOneIsLarge() {
         RaftConfig bytes = RaftConfig.defaults().withSnapshotLogBytes(4_000).withSnapshotPause(Duration.ZERO);
         VirtualCluster cluster = new VirtualCluster(6, 1).config(bytes).started();
         String large = "x".repeat(1_000);
@@ -307,7 +307,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void oneUnderWayWhenTheNodeStopsIsGivenUpAndWhoWaitsIsTold() {
+    void aStopFailsTheRequestForASnapshotThatIsUnderWay() {
         VirtualCluster cluster = new VirtualCluster(61, 1).started();
         write(cluster, "n1", 0, 3);
         cluster.snapshots("n1").savesAfter(Mono.never());
@@ -317,7 +317,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void oneThatRottedIsTakenAnewForTheFollowerThatNeedsItThoughNothingIsWritten() {
+    void aDamagedSnapshotIsTakenAnewForTheFollowerThatNeedsItThoughNothingIsWritten() {
         VirtualCluster cluster = new VirtualCluster(71, 3).config(OFTEN).started();
         String away = cluster.follower();
         cluster.network.isolate(away);
@@ -334,7 +334,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void oneOfTheOldStateIsGivenUpWhereTheLeadersTakesItsPlace() {
+    void aSnapshotOfTheOldStateIsGivenUpWhenTheLeadersSnapshotArrives() {
         VirtualCluster cluster = new VirtualCluster(72, 3).config(OFTEN).started();
         String away = cluster.follower();
         write(cluster, cluster.leader(), 0, 5);
@@ -353,7 +353,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void oneWhoseMarkIsRefusedIsNotLeftBehind() {
+    void aSnapshotWhoseMarkIsRefusedIsNotLeftBehind() {
         VirtualCluster cluster = new VirtualCluster(73, 1).started();
         write(cluster, "n1", 0, 3);
         cluster.log("n1").refuseMarks(true);
@@ -368,7 +368,7 @@ class SnapshotsOfNodesTest {
     }
 
     @Test
-    void thePauseGrowsWhileTheyFailAndIsShortAgainAfterwards() {
+    void thePauseGrowsWhileSnapshotsFailAndIsShortAgainAfterwards() {
         VirtualCluster cluster = new VirtualCluster(74, 1).config(OFTEN).started();
         write(cluster, "n1", 0, 10);
         cluster.snapshots("n1").savesAfter(Mono.error(new IllegalStateException("no space left")));

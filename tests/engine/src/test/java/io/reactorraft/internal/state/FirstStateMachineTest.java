@@ -55,7 +55,7 @@ class FirstStateMachineTest {
     }
 
     @Test
-    void itTakesNoSnapshotOfAStateMachineEither() {
+    void aMemberWithoutAStateMachineRefusesASnapshotThatHasAState() {
         VirtualCluster cluster = new VirtualCluster(173, 1).started();
         write(cluster, "n1", "one");
         Told.of(cluster.node("n1").snapshot()).after(cluster).value();

@@ -55,7 +55,7 @@ class StateMachineUseTest {
     }
 
     @Test
-    void oneThatWasGivenNothingMayServeTheNextNode() {
+    void aStateMachineThatWasGivenNothingMayServeTheNextNode() {
         for (int i = 0; i < 2; i++) {
             RaftNode<String, Long> node = node();
             start(node);
@@ -72,7 +72,7 @@ class StateMachineUseTest {
 
     /** One that only hands commands on, for instance. */
     @Test
-    void itMayServeSeveralGroups() {
+    void aStateMachineMayServeSeveralGroups() {
         Machines.of(machine).take("a", "a/n1");
         assertThatCode(() -> Machines.of(machine).take("b", "b/n1")).doesNotThrowAnyException();
         assertThatThrownBy(() -> Machines.of(machine).take("b", "b/n2")).hasMessageContaining("serves b/n1");

@@ -67,7 +67,7 @@ class AlarmsTest {
     }
 
     @Test
-    void aSnapshotThatNeverEndsIsToldToo() {
+    void aSnapshotThatNeverEndsRaisesAnAlarm() {
         VirtualCluster cluster = new VirtualCluster(92, 1).config(OFTEN).started();
         write(cluster, 5);
         cluster.snapshots("n1").savesAfter(Mono.never());
@@ -160,7 +160,7 @@ class AlarmsTest {
 
     /** Else two members of three could hang for good, and nothing more would be committed. */
     @Test
-    void soIsOneWithoutWhichNothingIsCommitted() {
+    void aStalledFollowerThatTheMajorityNeedsRaisesAnAlarmOnItsLeader() {
         VirtualCluster cluster = new VirtualCluster(95, 2).started();
         cluster.pass(SECOND);
         String leader = cluster.leader();

@@ -34,7 +34,7 @@ class MeasuredNodeTest {
     }
 
     @Test
-    void whoLeadsNoMoreKnowsNothingOfItsPeersLag() {
+    void aFormerLeaderKnowsNothingOfItsPeersLag() {
         cluster.pass(SECOND);
         String leader = cluster.leader();
         String behind = cluster.follower();

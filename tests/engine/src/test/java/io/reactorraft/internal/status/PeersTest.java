@@ -146,7 +146,7 @@ class PeersTest {
     }
 
     @Test
-    void whoIsSlowSeesTheLatestAlone() {
+    void aSlowSubscriberSeesOnlyTheLatestPeers() {
         String leader = cluster.leader();
         List<List<Peer>> shown = new ArrayList<>();
         BaseSubscriber<List<Peer>> slow = new BaseSubscriber<>() {

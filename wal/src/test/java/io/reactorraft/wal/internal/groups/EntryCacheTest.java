@@ -68,7 +68,7 @@ class EntryCacheTest {
     }
 
     @Test
-    void itHandsOverARowUntilOneIsMissingOrDoesNotFit() {
+    void theCacheReturnsConsecutiveEntriesUntilOneIsMissingOrDoesNotFit() {
         EntryCache cache = new EntryCache(1 << 20);
         for (int i = 5; i <= 10; i++) {
             cache.append(Logs.entry(i, 10));

@@ -47,7 +47,7 @@ class AdmissionTest {
     }
 
     @Test
-    void bytesCountToo() {
+    void largeRequestsWaitOrAreRefusedByTheirBytes() {
         Admission admission = new Admission(Schedulers.immediate(), Admission.UNDER_WAY, Admission.ALL);
         AtomicInteger begun = new AtomicInteger();
         Mono<Object> large = admission.admit(1 << 20, Mono.never().doFirst(begun::incrementAndGet));

@@ -15,7 +15,7 @@ class CandidateTest extends JobCases {
             candidate(Flux.never().doFirst(() -> steps.add("asks")).doOnCancel(() -> steps.add("gives up")));
 
     @Test
-    void aCandidateStandsOnceAndCanStandAgainAfterItHasWithdrawn() {
+    void aCandidateCampaignsOnceAndCanCampaignAgainAfterItHasWithdrawn() {
         candidate.stand();
         candidate.stand();
         candidate.withdraw();

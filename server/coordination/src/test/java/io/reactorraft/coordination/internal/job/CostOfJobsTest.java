@@ -140,7 +140,7 @@ class CostOfJobsTest {
     @FullCampaign
     @ParameterizedTest
     @CsvSource({"500, 3600, 2000", "5000, 12, 100", "5000, 720, 100", "5000, 3600, 2000"})
-    void soDoesARareRunOrOneAmongThousandsOfJobs(int jobs, long millisApart, long runMillis) {
+    void aRareRunOrARunAmongThousandsOfJobsSendsAtMost8Kib(int jobs, long millisApart, long runMillis) {
         aRunSendsAtMost8KibWithTheRenewals(jobs, millisApart, runMillis);
     }
 
@@ -159,7 +159,7 @@ class CostOfJobsTest {
     @FullCampaign
     @ParameterizedTest
     @CsvSource("5000, 3800")
-    void soDoesOneThatIsIdleForAnHour(int jobs, int seconds) {
+    void aGroupThatIsIdleForAnHourSendsAtMost1KibASecond(int jobs, int seconds) {
         anIdleGroupSendsAtMost1KibASecond(jobs, seconds);
     }
 }

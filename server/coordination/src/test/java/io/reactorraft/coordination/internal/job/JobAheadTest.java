@@ -32,7 +32,7 @@ class JobAheadTest extends JobCases {
     }
 
     @Test
-    void underVersionTwoItWaitsUntilAllAreUpgraded() {
+    void underVersionTwoAJobWhoseClockWasAheadWaitsUntilAllMembersAreUpgraded() {
         world.group().allMembersKnow(2);
         start("a", Job.of("job", Schedule.fixedRate(seconds(1), Duration.ZERO)));
         runAheadForSixSeconds();

@@ -132,7 +132,7 @@ class JobMemoryTest {
     }
 
     @Test
-    void takesSoManyJobsAndSessionsAndListsTheFirstOfANamespace() {
+    void jobsSessionsAndTheListsOfANamespaceAreLimited() {
         for (int i = 0; i < Limits.MAX_JOBS; i++) {
             define((i % 2 == 0 ? "shop/" : "shop2/") + i, now);
         }

@@ -84,7 +84,7 @@ class JobSimulationTest {
         "STANDS_BEFORE_IT_IS_READY, is overdue",
         "STANDS_FOR_A_JOB_THAT_IT_LACKS, is overdue"
     })
-    void anInstanceThatClaimsOrStandsTooSoonIsNoticed(Flaw flaw, String violation) {
+    void anInstanceThatClaimsOrCampaignsTooSoonIsNoticed(Flaw flaw, String violation) {
         assertThatThrownBy(() ->
                         IntStream.rangeClosed(1, ENOUGH).forEach(i -> run(10L * i, CoordinationState::apply, flaw)))
                 .hasMessageContaining(violation);

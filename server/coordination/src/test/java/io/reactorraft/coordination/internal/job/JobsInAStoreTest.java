@@ -260,7 +260,7 @@ class JobsInAStoreTest {
 
     /** The file has the records of a killed instance: name, version and value. It never changes. */
     @Test
-    void opensFormatOne() throws IOException {
+    void aGroupLoadsItsMapAndJobsFromAStoreInFormatOne() throws IOException {
         for (String line : Files.readAllLines(Path.of("src/test/resources/store-format-1.txt"))) {
             String[] words = line.split(" ", -1);
             await(store.replace(

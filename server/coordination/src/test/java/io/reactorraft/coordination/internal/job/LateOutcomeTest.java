@@ -87,7 +87,7 @@ class LateOutcomeTest extends JobCases {
     }
 
     @Test
-    void aTimeoutIsAnOutcomeToo() {
+    void aTimeoutDuringAnOutageIsRecordedAsALateOutcome() {
         beginAndCutOff(HOURLY.timeout(seconds(5)), Mono.never(), Ends.AT_A_CANCEL);
         comeBackAt(40);
         assertThat(Objects.requireNonNull(status().lastRun()).error()).contains("timeout of PT5S");

@@ -46,7 +46,7 @@ class LockOwnerTest {
     }
 
     @Test
-    void hasSoManyClaims() {
+    void aLockRequestBeyondTheOwnersLimitIsRefused() {
         LockOwner owner = new LockOwner(
                 new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME), workers, Duration.ofSeconds(15), 2);
         owner.start();
@@ -64,7 +64,7 @@ class LockOwnerTest {
     }
 
     @Test
-    void asksSoMuchAtATime() {
+    void anOwnerHasALimitedNumberOfCommandsInFlight() {
         LockOwner owner = new LockOwner(
                 new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME),
                 workers,

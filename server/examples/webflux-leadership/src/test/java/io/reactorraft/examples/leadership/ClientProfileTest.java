@@ -22,7 +22,7 @@ class ClientProfileTest {
     }
 
     @Test
-    void hasTheJobTheLockAndTheStreamButNoNode() throws IOException {
+    void theClientProfileHasTheJobTheLockAndTheStreamButNoNode() throws IOException {
         try (var application = SpringApplication.run(
                 LeadershipApplication.class,
                 "--spring.profiles.active=client",

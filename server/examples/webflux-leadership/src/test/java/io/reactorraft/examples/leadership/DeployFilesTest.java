@@ -44,7 +44,7 @@ class DeployFilesTest {
     }
 
     @Test
-    void theManifest() throws IOException {
+    void theManifestDisablesEarlyReadinessLimitsStorageAndSpreadsThePods() throws IOException {
         JsonNode pod = read("kubernetes.yaml", "Deployment").at("/spec/template/spec");
         pod.at("/containers/0/env")
                 .forEach(each -> variables.put(
@@ -65,7 +65,7 @@ class DeployFilesTest {
     }
 
     @Test
-    void theComposeFile() throws IOException {
+    void theComposeFileDisablesEarlyReadinessAndHasAClusterIdAndAHealthCheck() throws IOException {
         JsonNode service = read("compose.yaml", "").at("/services/leadership-raft");
         service.path("environment").forEachEntry((name, value) -> variables.put(name, value.asString()));
 

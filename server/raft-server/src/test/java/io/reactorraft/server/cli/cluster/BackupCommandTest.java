@@ -46,7 +46,7 @@ class BackupCommandTest {
     }
 
     @Test
-    void aFinishedOneLeavesNothingBesideIt() throws IOException {
+    void aFinishedBackupLeavesNothingBesideIt() throws IOException {
         Path to = directory.resolve("store.backup");
         assertThat(backup(to, () -> assertThat(part(to)).exists())).isEqualTo(ExitCode.DONE);
         assertThat(to).hasBinaryContent(content());

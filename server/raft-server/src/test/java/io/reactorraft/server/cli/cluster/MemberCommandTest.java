@@ -61,7 +61,7 @@ class MemberCommandTest {
     }
 
     @Test
-    void aRemovalThatMayBeDoneIsNotAskedOfSuchAServerWithoutOne() {
+    void aRemovalOfUnknownOutcomeIsNotRepeatedWithoutTheDataId() {
         int code = run(
                 exchange -> tell(exchange, asked.size() == 1 ? 504 : 400, asked.size() == 1 ? UNKNOWN : NOT_KNOWN),
                 "remove",
@@ -97,7 +97,7 @@ class MemberCommandTest {
     }
 
     @Test
-    void whoIsNewIsAddedWhileItStillLearns() {
+    void aNewMemberCountsAsAddedWhileItIsStillALearner() {
         members = List.of("{\"members\":[]}", MEMBERS.replace("false", "true"));
         int code = run(exchange -> tell(exchange, 504, UNKNOWN), "add", "n4", "127.0.0.1:7004");
         assertThat(code).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.DONE);
@@ -105,7 +105,7 @@ class MemberCommandTest {
 
     /** Its members do not come about any more: nothing is to be waited for. */
     @Test
-    void whatOthersHaveChangedMeanwhileEndsItAtOnce() {
+    void aChangeThatAnotherChangeHasOvertakenEndsTheCommandAtOnce() {
         int code = run(exchange -> tell(exchange, 409, OVERTAKEN), "apply", "n4=127.0.0.1:7009", "--timeout", "1h");
         assertThat(code).isEqualTo(ExitCode.UNKNOWN);
         assertThat(err.toString(StandardCharsets.UTF_8))

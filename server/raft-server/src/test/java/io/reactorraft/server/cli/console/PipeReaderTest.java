@@ -15,7 +15,7 @@ class PipeReaderTest {
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void isKnownToHaveGoneWithoutAWrite(@TempDir Path directory) throws Exception {
+    void aClosedReaderOfAPipeIsDetectedWithoutAWrite(@TempDir Path directory) throws Exception {
         Path pipe = directory.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                 .isZero();

@@ -31,7 +31,7 @@ class UnfinishedTest {
     }
 
     @Test
-    void ofAFolderOnlyThatIsRemovedWhichTheCommandMade() throws IOException {
+    void onlyFilesAndFoldersThatTheCommandMadeAreRemoved() throws IOException {
         Path made = directory.resolve("made");
         try (Unfinished unfinished = Unfinished.filled(made)) {
             unfinished.requireGoingOn();

@@ -66,7 +66,7 @@ class CertsCommandTest {
     }
 
     @Test
-    void onlyTheOwnerMayReadThemAndMembersDoNotKnowTheTokens() throws IOException {
+    void onlyTheOwnerMayReadTheFilesAndMembersDoNotKnowTheTokens() throws IOException {
         run("n1=10.0.0.1");
 
         try (Stream<Path> files = Files.walk(directory.resolve("certs"))) {

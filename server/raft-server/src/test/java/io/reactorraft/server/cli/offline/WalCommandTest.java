@@ -52,7 +52,7 @@ class WalCommandTest {
     }
 
     @Test
-    void programsGetTheSame() throws IOException {
+    void inspectShowsSegmentsAndGroupsAsJson() throws IOException {
         write();
 
         JsonNode json = new ObjectMapper()
@@ -133,7 +133,7 @@ class WalCommandTest {
     }
 
     @Test
-    void aLogInUseIsNotLookedInto() {
+    void verifyRefusesALogThatIsInUse() {
         ChronicleLogStore store = opened();
 
         Ran ran = run("wal", "verify", "--data-dir", directory.toString());

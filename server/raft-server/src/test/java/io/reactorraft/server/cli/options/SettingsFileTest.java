@@ -70,7 +70,7 @@ class SettingsFileTest {
     }
 
     @Test
-    void severalAddressesNeedNoQuotesEither() throws IOException {
+    void severalAddressesNeedNoQuotes() throws IOException {
         assertThat(read("heartbeat: [::1]:7001, b:7001,[::2]:7001 # ours\n").values())
                 .containsEntry("heartbeat", "[::1]:7001, b:7001,[::2]:7001");
     }

@@ -52,7 +52,7 @@ class ResumedStreamTest {
     }
 
     @Test
-    void whoEndsItsStreamsIsNotAskedWithoutAPause() throws IOException {
+    void aServerThatEndsItsStreamsIsNotAskedWithoutAPause() throws IOException {
         server.createContext("/", exchange -> {
             openOne(exchange);
             exchange.close();

@@ -57,7 +57,7 @@ class HeapGuardTest {
     }
 
     @Test
-    void oneThatGetsOnGoesOn() {
+    void aProcessThatMakesProgressOrHasFreeHeapGoesOn() {
         assertThat(isFullAfter(100, 0.8)).isFalse();
         for (int time = 0; time < 10; time++) {
             assertThat(isFullAfter(15, 0.98)).isFalse();

@@ -57,7 +57,7 @@ class IdentityTest {
     }
 
     @Test
-    void anotherClusterIsAnotherOne() {
+    void aDirectoryDoesNotKnowAnotherClusterIdOrNodeId() {
         new MemberFile("n1", "prod", CLUSTER).write(directory);
         assertThat(Identity.of(directory, "n1", "test").isKnown()).isFalse();
         assertThat(Identity.of(directory, "n2", "prod").isKnown()).isFalse();

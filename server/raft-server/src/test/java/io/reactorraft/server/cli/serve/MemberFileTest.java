@@ -33,7 +33,7 @@ class MemberFileTest {
     }
 
     @Test
-    void anEmptyOneDoes() {
+    void anEmptyDirectoryNeedsAnInitialCluster() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ServeSettings.check(options("n1", ""), line -> {}))
                 .withMessageContaining("'--initial-cluster' is missing");

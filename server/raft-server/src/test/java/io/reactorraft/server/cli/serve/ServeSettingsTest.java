@@ -39,20 +39,20 @@ class ServeSettingsTest {
     }
 
     @Test
-    void itsLogIsSyncedUnlessItIsToldOtherwise() {
+    void theLogIsSyncedUnlessAFlagSaysOtherwise() {
         assertThat(ServeSettings.check(options, line -> {}).sync()).isEqualTo(ServerConfig.Sync.BATCH);
         FlagValues.readBy(new CommandLine(options)).parseArgs("--id=n1", "--data-dir=n1", "--sync=none");
         assertThat(options.sync).isEqualTo(ServerConfig.Sync.NONE);
     }
 
     @Test
-    void itHasThePriorityThatItIsTold() {
+    void theLeaderPriorityIsTakenFromItsFlag() {
         options.leaderPriority = -1;
         assertThat(ServeSettings.check(options, line -> {}).leaderPriority()).isEqualTo(-1);
     }
 
     @Test
-    void itsClusterIsFoundedWithoutThoseThatAreNamed() {
+    void theMembersToBootstrapWithoutAreTakenFromTheirFlag() {
         assertThat(ServeSettings.check(options, line -> {}).join().foundWithout())
                 .isEmpty();
         options.foundWithout = "n2, n3";
@@ -61,7 +61,7 @@ class ServeSettingsTest {
     }
 
     @Test
-    void orWhereItIsTold() {
+    void flagsSetTheListeningAndTheAdvertisedPeerAddress() {
         options.peerListen = HostPort.parse("localhost:9");
         options.peerAdvertise = HostPort.parse("127.0.0.1:7001");
         ServerConfig config = ServeSettings.check(options, line -> {});
@@ -70,7 +70,7 @@ class ServeSettingsTest {
     }
 
     @Test
-    void eachWaiverOpensItsOwnDoorOnly() {
+    void eachWaiverLiftsOnlyItsOwnCheck() {
         options.httpListen = HostPort.parse("0.0.0.0:8001");
         refused("", "--http-listen 0.0.0.0:8001");
         refused("false", "--http-listen 0.0.0.0:8001");

@@ -79,7 +79,7 @@ class DisabledTest {
     }
 
     @Test
-    void soDoesTheProviderOfAnotherLibrary() {
+    void theLockProviderOfAnotherLibraryWins() {
         runner.withConfiguration(AutoConfigurations.of(SharedLocks.class))
                 .run(context ->
                         assertThat(context).getBeanNames(LockProvider.class).containsExactly("table"));

@@ -176,7 +176,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void methodsOnWhichItCouldHaveNoEffectAreRefused() {
+    void methodsOnWhichTheAnnotationCouldHaveNoEffectAreRefused() {
         runner.withBean(PrivateMethod.class)
                 .run(context -> assertThat(context)
                         .getFailure()

@@ -48,7 +48,7 @@ class OwnTestsTest {
 
     @ParameterizedTest
     @ValueSource(classes = {WithoutProperties.class, WithTheNameOfProduction.class})
-    void aTestThatCannotFindAGroupIsOne(Class<?> test) {
+    void aTestThatCannotFindAGroupRunsStandalone(Class<?> test) {
         try (ConfigurableApplicationContext context = contextOf(test)) {
             assertThat(context.getBean(Instance.class).form()).isEqualTo(Form.STANDALONE);
             assertThat(context.getBean(Coordination.class)
@@ -61,7 +61,7 @@ class OwnTestsTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Listed.class, Searches.class})
-    void aTestOfDiscoveryKeepsIt(Class<?> test) {
+    void aTestThatIsListedOrDisablesStandaloneKeepsDiscovery(Class<?> test) {
         try (ConfigurableApplicationContext context = contextOf(test)) {
             assertThat(Form.of(context.getEnvironment(), context.getBeanFactory()))
                     .isEqualTo(Form.DISCOVERY);

@@ -194,7 +194,7 @@ class PlannedStopTest {
     }
 
     @Test
-    void whoIsToldThatItLeadsIsBelieved() throws Exception {
+    void theStatusShowsLeadershipAsSoonAsTheStreamReportsIt() throws Exception {
         try (ConfigurableApplicationContext context = start(Immediate.class, "n1", "n1=127.0.0.1:" + FreePorts.one())) {
             RaftNode<?, ?> node = context.getBean(RaftNode.class);
             Boolean believed = node.leadership()

@@ -61,7 +61,7 @@ class RaftClientAutoConfigurationTest {
     }
 
     @Test
-    void itStartsWithoutItsServersAndHasTheBeansOfANode() {
+    void aClientStartsWithoutItsServersAndHasTheBeansForLocksAndLeadership() {
         client.withBean(Job.class)
                 .withPropertyValues("reactor-raft.client.token=secret")
                 .run(context -> {

@@ -97,7 +97,7 @@ class AutoConfigureTestRaftTest {
     }
 
     @Test
-    void locksWorkToo() {
+    void locksWorkOnTheTestNode() {
         assertThat(coordination.lock("stock").hold(Mono.just("sold")).block(SOON))
                 .isEqualTo("sold");
     }

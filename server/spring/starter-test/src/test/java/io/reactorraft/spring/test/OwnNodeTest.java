@@ -32,7 +32,7 @@ class OwnNodeTest {
     }
 
     @Test
-    void theNodeInMemoryTakesItsPlace(@Autowired RaftNode<Void, Void> node, @Autowired TestRaft raft) {
+    void theNodeInMemoryReplacesTheApplicationsOwnNode(@Autowired RaftNode<Void, Void> node, @Autowired TestRaft raft) {
         assertThat(node.id()).isEqualTo("n1");
         assertThat(node.status().leadership().leading()).isTrue();
         raft.moveLeadershipTo("n2");

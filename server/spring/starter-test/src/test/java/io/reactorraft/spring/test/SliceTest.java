@@ -29,7 +29,7 @@ class SliceTest {
     }
 
     @Test
-    void theNodeIsStartedAllTheSame() {
+    void theNodeStartsInASliceWithoutAutoConfiguration() {
         assertThat(node.propose(2L).map(Applied::result).block(Duration.ofSeconds(30)))
                 .isEqualTo(2);
     }

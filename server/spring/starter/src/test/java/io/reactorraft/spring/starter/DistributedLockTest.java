@@ -36,7 +36,7 @@ class DistributedLockTest {
     static class Application {}
 
     @Test
-    void itsLocksAreDistributedLocksThatLastWhileTheyAreHeld(@TempDir Path directory) throws Exception {
+    void theRegistrysLocksAreDistributedLocksThatLastWhileTheyAreHeld(@TempDir Path directory) throws Exception {
         assumeTrue(ClassUtils.isPresent(TYPE, null), "Spring Integration 7 or later");
         Class<?> type = Class.forName(TYPE);
         Method tryLock = type.getMethod("tryLock", Duration.class, Duration.class);

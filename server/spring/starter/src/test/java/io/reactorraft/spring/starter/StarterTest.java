@@ -152,7 +152,7 @@ class StarterTest {
     }
 
     @Test
-    void whatTheApplicationDoesNotUseIsNotMade() {
+    void theTuningBeanIsNotCreatedIfTheApplicationDoesNotUseIt() {
         String tuning = "reactor-raft.tuning-" + RaftTuning.class.getName();
         assertThat(application.containsBean(tuning)).isTrue();
         assertThat(application.getBeanFactory().containsSingleton(tuning)).isFalse();

@@ -44,7 +44,7 @@ class BootstrapRuleTest {
     }
 
     @Test
-    void onlyIfAllOthersSearch() {
+    void aBootstrapIsAllowedOnlyIfAllOtherInstancesSearch() {
         SearchNote agrees = searches(WORSE);
 
         assertThat(allows(agrees, agrees)).isTrue();
@@ -60,7 +60,7 @@ class BootstrapRuleTest {
     }
 
     @Test
-    void onlyToTheNewestStateAndThenTheLowestId() {
+    void aBootstrapIsAllowedOnlyToTheNewestStateAndThenTheLowestId() {
         assertThat(allows(searches(OWN.getRank().toBuilder().setId("z")))).isTrue();
         assertThat(allows(searches(OWN.getRank().toBuilder().setId("a")))).isFalse();
         assertThat(allows(searches(OWN.getRank().toBuilder().setId("z").setIndex(6))))
@@ -72,7 +72,7 @@ class BootstrapRuleTest {
     }
 
     @Test
-    void unlessABetterInstanceHasAskedMeanwhile() {
+    void aBootstrapIsRefusedIfABetterInstanceHasAskedDuringTheRound() {
         rule.asked(OWN, searches(WORSE));
         assertThat(allows()).isTrue();
 
@@ -81,7 +81,7 @@ class BootstrapRuleTest {
     }
 
     @Test
-    void unlessItIsLateOrUnlistedOrBeganBeforeTheInstanceHadSettled() {
+    void aBootstrapIsRefusedIfTheRoundIsLateOrTheInstanceIsUnlistedOrHadNotSettled() {
         assertThat(rule.allows(OWN, true, List.of(), Listing.MAX_ROUND.toNanos() + 1))
                 .isFalse();
         assertThat(rule.allows(OWN, false, List.of(), 0)).isFalse();

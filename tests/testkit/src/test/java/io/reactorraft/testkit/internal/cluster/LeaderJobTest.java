@@ -21,7 +21,7 @@ class LeaderJobTest {
     private final LeaderJob job = job("n1");
 
     @Test
-    void workThatIsCancelledBeforeTheLossIsShown() {
+    void workThatIsCancelledBeforeTheLossIsShownViolatesNothing() {
         job.began(leader(3));
         job.shown(leader(3));
         job.ended("is cancelled");
@@ -32,40 +32,40 @@ class LeaderJobTest {
     }
 
     @Test
-    void workThatStillRunsWhenTheLossIsShown() {
+    void workThatStillRunsWhenTheLossIsShownIsNoticed() {
         job.began(leader(3));
         job.shown(follower(4));
         assertThat(story.violation()).contains("shows FOLLOWER of term 4, and its work of term 3 was not cancelled");
     }
 
     @Test
-    void workThatBeginsBeforeThatOfAnEarlierTermHasEnded() {
+    void workThatBeginsBeforeThatOfAnEarlierTermHasEndedIsNoticed() {
         job.began(leader(3));
         job.began(leader(5));
         assertThat(story.violation()).contains("work of term 5 begins, and that of term 3 still runs");
     }
 
     @Test
-    void workOfTwoNodesInOneTerm() {
+    void workOfTwoNodesInOneTermIsNoticed() {
         job.began(leader(3));
         job("n2").began(leader(3));
         assertThat(story.violation()).contains("n2 its work of term 3 begins, and n1 worked in that term");
     }
 
     @Test
-    void workOfOneThatDoesNotLead() {
+    void workOfANodeThatDoesNotLeadIsNoticed() {
         job.began(follower(3));
         assertThat(story.violation()).contains("work begins, and it is FOLLOWER");
     }
 
     @Test
-    void aLeaderWhoseWorkHasNotBegun() {
+    void aLeaderWhoseWorkHasNotBegunIsNoticed() {
         job.shown(leader(3));
         assertThat(story.violation()).contains("its work has not begun");
     }
 
     @Test
-    void workThatOutlivesItsNode() {
+    void workThatOutlivesItsNodeIsNoticed() {
         job.began(leader(3));
         job.nodeEnded();
         assertThat(story.violation()).contains("has ended, and its work of term 3 runs on");

@@ -28,7 +28,7 @@ class OutcomesTest {
     }
 
     @Test
-    void twoOutcomesOfOneProposal() {
+    void twoOutcomesOfOneProposalAreNoticed() {
         Outcomes.Operation write = write();
         write.unknown();
         write.unknown();
@@ -36,7 +36,7 @@ class OutcomesTest {
     }
 
     @Test
-    void anOutcomeAfterItsClientLeft() {
+    void anOutcomeAfterItsClientLeftIsNoticed() {
         Outcomes.Operation write = write();
         write.left();
         write.notApplied(false);
@@ -44,7 +44,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aCommandThatWasTakenBackAndIsAppliedAllTheSame() {
+    void aCommandThatWasTakenBackAndIsAppliedAllTheSameIsNoticed() {
         Outcomes.Operation write = write();
         write.notApplied(false);
         apply("n1", 0, 5, 1, "five");
@@ -52,7 +52,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aCommandOfASessionThatIsAppliedOnceForEachTry() {
+    void aCommandOfASessionThatIsAppliedOnceForEachTryIsNoticed() {
         long tag = outcomes.reserveTag();
         outcomes.encodesNext(tag);
         assertThat(outcomes.nextTag()).isEqualTo(tag);
@@ -65,7 +65,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aStreamOfWhichAPrefixIsApplied() {
+    void aStreamOfWhichAPrefixIsAppliedViolatesNothing() {
         stream(3);
         apply("n1", 0, 5, 1, "five");
         apply("n2", 0, 5, 1, "five");
@@ -74,7 +74,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aStreamWithAHole() {
+    void aStreamWithAHoleIsNoticed() {
         stream(3);
         apply("n1", 0, 5, 1, "five");
         apply("n1", 5, 6, 3, "six");
@@ -82,7 +82,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aStreamThatGoesOnBehindACommandThatWasRejected() {
+    void aStreamThatGoesOnBehindACommandThatWasRejectedIsNoticed() {
         stream(2);
         outcomes.applied("n1", 0, new Outcomes.AppliedHere(5, 2, 1, bytes("no"), true));
         apply("n1", 5, 6, 2, "six");
@@ -97,13 +97,13 @@ class OutcomesTest {
     }
 
     @Test
-    void anAcknowledgedProposalThatIsNotThere() {
+    void anAcknowledgedProposalThatIsNotThereIsNoticed() {
         write().applied(2, 5, bytes("five"));
         assertThat(story.violation()).contains("acknowledged at index 5").contains("nothing");
     }
 
     @Test
-    void anAcknowledgementOfSomebodyElsesCommand() {
+    void anAcknowledgementOfSomebodyElsesCommandIsNoticed() {
         Outcomes.Operation mine = write();
         write();
         apply("n1", 0, 5, 2, "five");
@@ -112,7 +112,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aResultThatIsNotTheOne() {
+    void aResultThatDiffersFromTheAppliedResultIsNoticed() {
         Outcomes.Operation write = write();
         apply("n1", 0, 5, 1, "five");
         write.applied(2, 5, bytes("six"));
@@ -120,14 +120,14 @@ class OutcomesTest {
     }
 
     @Test
-    void aProposalThatWasRefusedAndIsAppliedLater() {
+    void aProposalThatWasRefusedAndIsAppliedLaterIsNoticed() {
         write().notApplied(false);
         apply("n1", 0, 5, 1, "five");
         assertThat(story.violation()).contains("told that it never will be");
     }
 
     @Test
-    void aProposalThatWasAppliedAndIsRefusedThen() {
+    void aProposalThatWasAppliedAndIsRefusedThenIsNoticed() {
         Outcomes.Operation write = write();
         apply("n1", 0, 5, 1, "five");
         write.notApplied(false);
@@ -144,7 +144,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aProposalThatIsAppliedTwice() {
+    void aProposalThatIsAppliedTwiceIsNoticed() {
         write();
         apply("n1", 0, 5, 1, "five");
         apply("n1", 5, 6, 1, "six");
@@ -160,7 +160,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aReadThatIsOlderThanAnAcknowledgedWrite() {
+    void aReadThatIsOlderThanAnAcknowledgedWriteIsNoticed() {
         Outcomes.Operation write = write();
         apply("n1", 0, 5, 1, "five");
         write.applied(2, 5, bytes("five"));
@@ -169,7 +169,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aReadThatIsOlderThanAnEarlierRead() {
+    void aReadThatIsOlderThanAnEarlierReadIsNoticed() {
         write();
         apply("n1", 0, 5, 1, "five");
         outcomes.begin("n1", () -> {}).read(5);
@@ -188,7 +188,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aWriteThatTakesItsPlaceBeforeWhatWasShownWhenItWasMade() {
+    void aWriteThatTakesItsPlaceBeforeWhatWasShownWhenItWasMadeIsNoticed() {
         write();
         apply("n1", 0, 7, 1, "seven");
         outcomes.begin("n1", () -> {}).read(7);
@@ -199,7 +199,7 @@ class OutcomesTest {
     }
 
     @Test
-    void replicasThatDisagree() {
+    void replicasThatDisagreeAreNoticed() {
         write();
         apply("n1", 0, 5, 1, "five");
         apply("n2", 0, 5, 1, "fünf");
@@ -207,7 +207,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aReplicaThatSkipsACommand() {
+    void aReplicaThatSkipsACommandIsNoticed() {
         write();
         apply("n1", 0, 5, 1, "five");
         apply("n1", 5, 6, 2, "six");
@@ -216,7 +216,7 @@ class OutcomesTest {
     }
 
     @Test
-    void whoWaitsAtACrashedNodeNeverHears() {
+    void aProposalAtACrashedNodeCountsAsAnUnknownOutcome() {
         write();
         outcomes.abandon("n2");
         assertThat(outcomes.waiting()).isEqualTo(1);

@@ -21,7 +21,7 @@ class PatienceTest {
     }
 
     @Test
-    void anOutcomeInTimeIsNot() {
+    void anOutcomeInTimeIsNotOverdue() {
         await();
         pass(99);
         settled.set(true);

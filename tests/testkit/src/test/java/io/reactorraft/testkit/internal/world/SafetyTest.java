@@ -60,20 +60,20 @@ class SafetyTest {
     }
 
     @Test
-    void twoLeadersOfOneTerm() {
+    void twoLeadersOfOneTermAreNoticed() {
         safety.sent("n2", message(MessageType.MSG_HEARTBEAT, 2, 0));
         assertViolated("election safety: both n1 and n2 lead term 2");
     }
 
     @Test
-    void aLeaderWithoutAMajorityOfVotes() {
+    void aLeaderWithoutAMajorityOfVotesIsNoticed() {
         write("n2", state(3, "n2", 0));
         safety.sent("n2", message(MessageType.MSG_HEARTBEAT, 3, 0));
         assertViolated("n2 leads term 3 without the durable votes of a majority");
     }
 
     @Test
-    void aLeaderWhoseOwnVoteIsNotDurable() {
+    void aLeaderWhoseOwnVoteIsNotDurableIsNoticed() {
         write("n1", state(3, "n2", 1));
         write("n3", state(3, "n2", 0));
         safety.sent("n2", message(MessageType.MSG_HEARTBEAT, 3, 0));
@@ -88,7 +88,7 @@ class SafetyTest {
     }
 
     @Test
-    void aSecondVoteInATerm() {
+    void aSecondVoteInATermIsNoticed() {
         write("n2", state(3, "n1", 0));
         write("n2", state(3, "n3", 0));
         assertViolated("n2 votes in term 3 for n3 after it voted for n1");
@@ -103,19 +103,19 @@ class SafetyTest {
     }
 
     @Test
-    void aTermThatGoesBack() {
+    void aTermThatGoesBackIsNoticed() {
         write("n2", state(1, "", 0));
         assertViolated("n2 goes back from term 2 to 1");
     }
 
     @Test
-    void aCommitThatGoesBack() {
+    void aCommitThatGoesBackIsNoticed() {
         write("n1", state(2, "n1", 0));
         assertViolated("n1 goes back from commit 1 to 0");
     }
 
     @Test
-    void anotherEntryOfTheSameIndexAndTerm() {
+    void anotherEntryOfTheSameIndexAndTermIsNoticed() {
         write("n3", state(2, "n1", 0), entry(2, 2, "c"));
         assertViolated("log matching: n3 has at index 2 of term 2 another entry");
     }
@@ -132,33 +132,33 @@ class SafetyTest {
     }
 
     @Test
-    void theSameEntryBehindAnotherOne() {
+    void theSameEntryBehindAnotherOneIsNoticed() {
         write("n2", state(3, "n2", 0), entry(3, 3, "d"));
         write("n3", state(3, "n2", 0), entry(2, 3, "e"), entry(3, 3, "d"));
         assertViolated("log matching: n3 has at index 3 of term 3");
     }
 
     @Test
-    void aLeaderThatTruncatesItsOwnLog() {
+    void aLeaderThatTruncatesItsOwnLogIsNoticed() {
         write("n1", state(2, "n1", 1), entry(2, 2, "b"));
         assertViolated("n1 leads term 2 and truncates its own log from 2");
     }
 
     @Test
-    void aNodeThatReplacesWhatItKnowsToBeCommitted() {
+    void aNodeThatReplacesWhatItKnowsToBeCommittedIsNoticed() {
         write("n2", state(2, "n1", 1));
         write("n2", state(3, "n3", 1), entry(1, 3, "x"));
         assertViolated("n2 replaces entry 1, which it knows to be committed");
     }
 
     @Test
-    void aGapInALog() {
+    void aGapInALogIsNoticed() {
         safety.handed("n2", HardState.getDefaultInstance(), List.of(entry(9, 2, "x")));
         assertViolated("n2 leaves a gap");
     }
 
     @Test
-    void twoEntriesCommittedAtOneIndex() {
+    void twoEntriesCommittedAtOneIndexAreNoticed() {
         write("n1", state(2, "n1", 2));
         write("n3", state(3, "n3", 0), entry(2, 3, "c"));
         write("n3", state(3, "n3", 2));
@@ -166,7 +166,7 @@ class SafetyTest {
     }
 
     @Test
-    void aLeaderWithoutWhatWasCommitted() {
+    void aLeaderWithoutWhatWasCommittedIsNoticed() {
         write("n1", state(2, "n1", 2));
         write("n3", state(3, "n3", 0), entry(2, 3, "c"));
         safety.sent("n3", message(MessageType.MSG_APPEND, 3, 0));
@@ -174,7 +174,7 @@ class SafetyTest {
     }
 
     @Test
-    void aLeaderThatCommitsAnOlderTermByCounting() {
+    void aLeaderThatCommitsAnOlderTermByCountingIsNoticed() {
         write("n2", state(3, "n2", 0));
         write("n3", state(3, "n2", 0));
         safety.sent("n2", message(MessageType.MSG_APPEND, 3, 0));
@@ -183,7 +183,7 @@ class SafetyTest {
     }
 
     @Test
-    void aLeaderThatCommitsWithoutAMajority() {
+    void aLeaderThatCommitsWithoutAMajorityIsNoticed() {
         write("n1", state(2, "n1", 1), entry(3, 2, "c"));
         write("n1", state(2, "n1", 3));
         assertViolated("n1 commits index 3 of term 2, which is not durable on a majority");
@@ -198,7 +198,7 @@ class SafetyTest {
     }
 
     @Test
-    void aVoteThatLeavesBeforeItIsDurable() {
+    void aVoteThatLeavesBeforeItIsDurableIsNoticed() {
         safety.handed("n2", state(3, "n3", 0), List.of());
         safety.sent(
                 "n2",
@@ -209,7 +209,7 @@ class SafetyTest {
     }
 
     @Test
-    void anAcknowledgementThatLeavesBeforeItIsDurable() {
+    void anAcknowledgementThatLeavesBeforeItIsDurableIsNoticed() {
         safety.handed("n2", HardState.getDefaultInstance(), List.of(entry(3, 2, "c")));
         safety.sent("n2", message(MessageType.MSG_APPEND_RESPONSE, 2, 3));
         assertViolated("n2 acknowledges index 3 to n1 before it is durable (its disk ends at 2)");
@@ -276,14 +276,14 @@ class SafetyTest {
     }
 
     @Test
-    void anAcknowledgementOfWhatTheLeaderDoesNotHave() {
+    void anAcknowledgementOfWhatTheLeaderDoesNotHaveIsNoticed() {
         write("n2", state(2, "n1", 0), entry(3, 1, "stale"));
         safety.sent("n2", message(MessageType.MSG_APPEND_RESPONSE, 2, 3));
         assertViolated("n2 acknowledges index 3 to n1, which has another entry there");
     }
 
     @Test
-    void anEntryThatIsAppliedAndNotCommitted() {
+    void anEntryThatIsAppliedAndNotCommittedIsNoticed() {
         write("n3", state(2, "n1", 0), entry(3, 2, "c"));
         safety.applied("n3", 3, 2);
         assertViolated("state machine safety: n3 applies index 3 of term 2, where nothing is committed");

@@ -77,7 +77,7 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void whoStandsStillHearsItAfterwardsAndWhoIsDeadNever() {
+    void aPausedProcessGetsAMessageLaterAndADeadProcessNever() {
         process2.pause(Duration.ofMillis(500).toNanos());
         n1.send("default", message("n2", 1));
         pass(400);
@@ -106,7 +106,7 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void ofARequestThatWasDeliveredNobodyKnowsWhenTheAnswerIsLost() {
+    void aDeliveredRequestWhoseAnswerIsLostHasAnUnknownOutcome() {
         ear2.whenAsked = () -> network.cut("n2", "n1");
         List<String> told = request();
         pass(10_000);
@@ -135,7 +135,7 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void whoIsRefusedIsHeardByNobodyAndToldOnce() {
+    void aRefusedNodeExchangesNoMessagesAndIsToldOnce() {
         ear2.against = "n1";
         sendHundred();
         List<String> told = request();

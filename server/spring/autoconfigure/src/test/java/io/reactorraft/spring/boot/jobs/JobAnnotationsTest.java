@@ -134,7 +134,7 @@ class JobAnnotationsTest {
     }
 
     @Test
-    void whatCannotWorkEndsTheStartWithItsReason() {
+    void anInvalidJobOptionOrPropertyFailsTheStartWithItsReason() {
         refused("its job has the id 'same'", new SameId());
         refused("0 to 10 times", new ManyRepeats());
         refused("maxLateness is '30', which is no duration with a unit", new Times(), "late=30");

@@ -66,7 +66,7 @@ class PlannedRestartsTest {
 
     @ParameterizedTest(name = "await-termination={0}")
     @ValueSource(booleans = {false, true})
-    void neverTwoAreAtWorkAndNoJobIsLockedOut(boolean awaitTermination) throws Exception {
+    void twoInstancesNeverRunAJobAtOnceAndNoJobIsLockedOut(boolean awaitTermination) throws Exception {
         for (String id : IDS) {
             start(id, awaitTermination);
         }

@@ -192,7 +192,7 @@ class ClientStarterTest {
     }
 
     @Test
-    void withoutServersItAsksForThemOrRunsAlone() {
+    void theStartWithoutServersFailsUnlessTheApplicationIsStandalone() {
         assertThatThrownBy(ClientStarterTest::start)
                 .rootCause()
                 .hasMessageContaining("reactor-raft.servers: is not set");

@@ -37,7 +37,7 @@ class DatabaseChoiceTest {
     }
 
     @Test
-    void ofSeveralDataSourcesThePrimaryOneCounts() {
+    void severalDataSourcesAreRefusedUnlessOneIsPrimary() {
         assertRefused(
                 withReports.withBean("orders", DataSource.class, () -> orders.plain),
                 "[reports, orders]",

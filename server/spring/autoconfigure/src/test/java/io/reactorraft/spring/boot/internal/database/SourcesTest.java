@@ -82,7 +82,7 @@ class SourcesTest {
     }
 
     @Test
-    void whatMayLeadToAReplicaIsRefused() {
+    void aReadOnlyOrRoutingSourceIsRefused() {
         pool.setReadOnly(true);
         assertThatThrownBy(() -> JdbcSource.of("pool", pool)).hasMessageContaining("is read-only");
         DataSource routing = new TransactionAwareDataSourceProxy(new IsolationLevelDataSourceRouter());

@@ -43,7 +43,7 @@ class LibraryTest {
                 "all-in-one-1.0.0",
                 "protobuf-java"
             })
-    void otherJarsPass(String jar) {
+    void aJarWithARecentOrUnknownVersionPasses(String jar) {
         assertThatCode(() -> Library.PROTOBUF.require(inside(jar))).doesNotThrowAnyException();
     }
 

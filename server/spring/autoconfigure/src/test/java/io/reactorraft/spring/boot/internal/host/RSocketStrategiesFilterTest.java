@@ -22,7 +22,7 @@ class RSocketStrategiesFilterTest {
     }
 
     @Test
-    void itLeavesTheConfigurationOutOnlyWithJacksonAndWithoutSpringWeb() {
+    void theFilterLeavesTheConfigurationOutOnlyWithJacksonAndWithoutSpringWeb() {
         assertThat(keptWithout("org.springframework.http")).containsExactly(false, true);
         assertThat(keptWithout("org.springframework.http", "com.fasterxml")).containsExactly(true, true);
         assertThat(keptWithout()).containsExactly(true, true);

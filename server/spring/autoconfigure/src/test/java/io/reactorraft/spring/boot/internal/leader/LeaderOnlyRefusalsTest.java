@@ -137,7 +137,7 @@ class LeaderOnlyRefusalsTest {
 
     @ParameterizedTest
     @ValueSource(classes = {LaterFinal.class, EachFinal.class})
-    void alsoIfTheBeanIsMadeLater(Class<?> type) {
+    void aFinalMethodOfALazyOrPrototypeBeanIsRefusedAtTheStart(Class<?> type) {
         runner.withUserConfiguration(type)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("@LeaderOnly"));
     }
@@ -289,7 +289,7 @@ class LeaderOnlyRefusalsTest {
 
     /** The first release let such classes start. */
     @Test
-    void helpersOfAMarkedClassAreLeftToIt() {
+    void anAnnotatedClassMayHaveHelperMethodsAndRunsOnlyOnTheLeader() {
         Work.RUNS.set(0);
         runner.withUserConfiguration(HasHelpers.class).run(context -> {
             HasHelpers bean = context.getBean(HasHelpers.class);
@@ -328,7 +328,7 @@ class LeaderOnlyRefusalsTest {
     }
 
     @Test
-    void otherBeansAreGuarded() {
+    void injectedScopedGenericAndInterfaceBeansRunOnlyOnTheLeader() {
         Work.RUNS.set(0);
         runner.withUserConfiguration(One.class, Two.class, Scoped.class, Generic.class, ByInterface.class, Wide.class)
                 .run(context -> {

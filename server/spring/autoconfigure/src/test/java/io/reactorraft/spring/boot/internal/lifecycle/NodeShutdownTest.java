@@ -97,7 +97,7 @@ class NodeShutdownTest {
     }
 
     @Test
-    void soDoesATaskOfAnExecutorThatTheNodeDependsOn() {
+    void aTaskKeepsItsLockAtShutdownIfTheNodeDependsOnItsExecutor() {
         CompletableFuture<Void> awaited = new CompletableFuture<>();
         closeWhileATaskHasALock(
                 application

@@ -20,7 +20,7 @@ class DecoratorsTest {
                 WatchedMap.class,
                 WatchedAdmin.class
             })
-    void itInheritsNoDefaultMethodAndIsNotFinal(Class<?> decorator) {
+    void aDecoratorInheritsNoDefaultMethodAndIsNotFinal(Class<?> decorator) {
         assertThat(decorator.getMethods()).noneMatch(Method::isDefault);
         assertThat(decorator).isNotFinal();
     }

@@ -124,7 +124,7 @@ class EarlyStartTest {
 
     @ParameterizedTest
     @MethodSource("waits")
-    void aWaitWithoutEndWorks(Consumer<BeanFactory> init) {
+    void aBeanMayWaitForTheCoordinationWithoutATimeoutWhileItIsCreated(Consumer<BeanFactory> init) {
         withInit(TestMember.application(), init).run(context -> {
             assertThat(context).hasNotFailed();
             assertThat(context.getBean(NodeRunner.class).isRunning()).isTrue();
@@ -132,7 +132,7 @@ class EarlyStartTest {
     }
 
     @Test
-    void soDoesAWaitForTheNode() throws IOException {
+    void aBeanMayWaitUntilTheNodeIsReadyWhileItIsCreated() throws IOException {
         withInit(
                         member("n1=127.0.0.1:" + FreePorts.one()),
                         beans -> beans.getBean(RaftNode.class).ready().block())
@@ -145,7 +145,7 @@ class EarlyStartTest {
     }
 
     @Test
-    void soDoesARequestToTheNode() {
+    void aBeanMayWaitForARequestToTheNodeWhileItIsCreated() {
         withInit(
                         member("n1=127.0.0.1:" + FreePorts.one()),
                         beans -> beans.getBean(RaftNode.class)

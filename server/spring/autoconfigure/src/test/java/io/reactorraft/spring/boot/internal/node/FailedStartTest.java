@@ -62,7 +62,7 @@ class FailedStartTest {
     }
 
     @Test
-    void nothingIsSet() {
+    void aStartWithoutPropertiesNamesThePropertiesToSet() {
         assertAnalysed(
                 new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RaftAutoConfiguration.class)),
                 "reactor-raft.id: is not set",
@@ -70,7 +70,7 @@ class FailedStartTest {
     }
 
     @Test
-    void theMembersAreMissing() {
+    void missingMembersAreExplainedAndNothingIsWritten() {
         assertAnalysed(
                 member.withPropertyValues("reactor-raft.members="),
                 "reactor-raft.members: is not set",
@@ -79,18 +79,18 @@ class FailedStartTest {
     }
 
     @Test
-    void theIdIsNotInTheList() {
+    void anIdThatIsNotAmongTheMembersIsExplained() {
         assertAnalysed(member.withPropertyValues("reactor-raft.id=n9"), "'n9' is not among", "reactor-raft.members");
     }
 
     @Test
-    void theDirectoryIsMissing() {
+    void aMissingDataDirectoryPropertyIsExplained() {
         assertAnalysed(
                 member.withPropertyValues("reactor-raft.data-dir="), "reactor-raft.data-dir: is not set", "directory");
     }
 
     @Test
-    void aMemberIsNotWrittenAsOne() {
+    void aMalformedMemberAddressIsExplained() {
         assertAnalysed(
                 member.withPropertyValues("reactor-raft.members=n1=nowhere"),
                 "reactor-raft.members: the address of member 'n1' must be host:port",
@@ -98,7 +98,7 @@ class FailedStartTest {
     }
 
     @Test
-    void thePortIsTaken() throws IOException {
+    void aTakenPortIsExplained() throws IOException {
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertThat(taken.isBound()).isTrue();
             assertAnalysed(member, "127.0.0.1:" + port, "reactor-raft.listen");
@@ -108,13 +108,13 @@ class FailedStartTest {
 
     /** Tests keep their contexts, and each wants the same port. */
     @Test
-    void anotherContextOfThisProcessHasTheAddress() {
+    void anAddressThatAnotherContextOfThisProcessUsesIsExplained() {
         member.run(context -> assertAnalysed(member, "127.0.0.1:" + port, "@AutoConfigureTestRaft"));
         assertThat(NodeRunner.isInThisProcess()).isFalse();
     }
 
     @Test
-    void theNodeIsAMock() {
+    void aMockedNodeIsExplained() {
         assertAnalysed(
                 member.withBean(RaftNode.class, () -> Mockito.mock(RaftNode.class)),
                 "is a mock",
@@ -143,7 +143,7 @@ class FailedStartTest {
     }
 
     @Test
-    void theDirectoryIsLocked() throws IOException {
+    void aLockedDataDirectoryIsExplained() throws IOException {
         int other = FreePorts.one();
         member.run(context -> assertAnalysed(
                 member.withPropertyValues("reactor-raft.members=n1=127.0.0.1:" + other),
@@ -153,7 +153,7 @@ class FailedStartTest {
     }
 
     @Test
-    void theDirectoryIsThatOfAnotherNode() {
+    void theDataDirectoryOfAnotherNodeIsExplained() {
         member.run(context -> assertThat(context).hasNotFailed());
         assertAnalysed(
                 member.withPropertyValues("reactor-raft.id=n2", "reactor-raft.members=n2=127.0.0.1:" + port),
@@ -162,7 +162,7 @@ class FailedStartTest {
     }
 
     @Test
-    void theDirectoryCannotBeWritten() throws IOException {
+    void anUnwritableDataDirectoryIsExplained() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         assertAnalysed(
                 member.withPropertyValues("reactor-raft.data-dir=" + file.resolve("n1")),

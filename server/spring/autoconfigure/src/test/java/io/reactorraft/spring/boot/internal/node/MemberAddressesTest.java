@@ -74,7 +74,7 @@ class MemberAddressesTest {
     }
 
     @Test
-    void whatIsMissingOrContradictoryIsNamed() {
+    void aMissingOrContradictoryPropertyIsNamed() {
         assertRefused("reactor-raft.id", "", Map.of("reactor-raft.members", "n1=a:1"));
         assertRefused("reactor-raft.members", "", Map.of("reactor-raft.id", "n1"));
         assertRefused("reactor-raft.id", "", Map.of("reactor-raft.id", "n3", "reactor-raft.members", "n1=a:1"));
