@@ -37,6 +37,10 @@ class StarterCost {
     private static final String OF_THE_STARTER =
             "(reactor-raft|rsocket|chronicle|affinity|posix|jnr|jffi|asm|protobuf).*";
 
+    /** The jars of the example's profile "database". The measured applications have no database. */
+    private static final String OF_THE_DATABASE =
+            "(spring.*-(jdbc|tx|sql|transaction|persistence)|HikariCP|postgresql|checker-qual)-.*";
+
     /** Takes the name of its package, an annotation of the class, and those of a method. */
     private static final String APPLICATION = """
             package %s;
@@ -273,7 +277,7 @@ class StarterCost {
                 Path file = work.resolve(entry.getName().replaceFirst("BOOT-INF/", ""));
                 Files.createDirectories(file.getParent());
                 Files.copy(jar.getInputStream(entry), file);
-                if (library) {
+                if (library && !file.getFileName().toString().matches(OF_THE_DATABASE)) {
                     libraries.add(file);
                 }
             }
