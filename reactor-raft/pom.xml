@@ -143,7 +143,7 @@
 
   <profiles>
     <profile>
-      <!-- Breaks the core in every small way and asks its own tests whether they notice; see docs/testing.md. -->
+      <!-- Breaks the core in every small way and asks its own tests whether they notice; see server/docs/internals/simulation.md. -->
       <id>mutation</id>
       <build>
         <plugins>

@@ -8,10 +8,8 @@ import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.rsocket.internal.network.HostPort;
 import io.rsocket.util.DefaultPayload;
 import java.nio.ByteBuffer;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Addresses, routes and purposes")
 class AddressesAndRoutesTest {
 
     @Test

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The full campaign sends 2 GiB, and the sample twice the heap. On a quiet machine, {@code -Draft.snapshot.mib=2048} also judges the
  * delay of heartbeats.
  */
-@DisplayName("A snapshot larger than the memory")
 class BigSnapshotTest {
 
     private static final int MIB = Integer.getInteger("raft.snapshot.mib", Campaigns.share(2_048, 256));

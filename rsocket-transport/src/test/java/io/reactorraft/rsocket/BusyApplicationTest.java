@@ -14,14 +14,12 @@ import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-@DisplayName("While Reactor's shared schedulers run no task")
 class BusyApplicationTest {
 
     private final Schedulers.Snapshot usual = Schedulers.setFactoryWithSnapshot(new Schedulers.Factory() {

@@ -7,10 +7,8 @@ import io.reactorraft.rsocket.fixtures.TcpProxy;
 import io.reactorraft.testkit.TransportNode;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A peer's process is taken for gone")
 class GoneTest {
 
     /** By itself nobody redials within any test. */

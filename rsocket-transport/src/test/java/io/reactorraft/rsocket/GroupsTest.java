@@ -15,11 +15,9 @@ import io.reactorraft.testkit.TransportNode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 
-@DisplayName("The handshake of members with several groups")
 class GroupsTest {
     private static final Refusal REMOVED = new Refusal(Verdict.REMOVED, "it was removed", 50);
     private static final Refusal WIPED = new Refusal(Verdict.WIPED, "it has another disk", 50);

@@ -13,10 +13,8 @@ import io.reactorraft.spi.Transport.Refusal;
 import io.reactorraft.testkit.RecordingReceiver;
 import io.reactorraft.testkit.TransportNode;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The handshake")
 class HandshakeTest {
 
     private final Handshake a = of("cluster", 0, "a");

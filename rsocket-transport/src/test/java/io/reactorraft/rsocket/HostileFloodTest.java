@@ -26,14 +26,12 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
 /** Seeded junk without end, connections and streams by the thousand. {@code -Draft.hostile.seed} chooses other junk. */
 @Tag("campaign")
-@DisplayName("A flood of hostile input")
 class HostileFloodTest {
 
     private static final int CASES = Integer.getInteger("raft.hostile.cases", Campaigns.areFull() ? 100_000 : 2_000);

@@ -23,13 +23,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever comes over the port: the connection is closed, the fault counted, and real peers notice nothing. */
 @Tag("campaign")
-@DisplayName("Somebody hostile")
 class HostilePeersTest {
 
     private static final int MAX_CONNECTIONS = 20;

@@ -3,10 +3,8 @@ package io.reactorraft.rsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A peer's process")
 class PeerProcessTest {
 
     private static final ByteString BOOT = ByteString.copyFromUtf8("boot");

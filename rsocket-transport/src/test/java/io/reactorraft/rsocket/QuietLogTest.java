@@ -6,11 +6,9 @@ import io.reactorraft.rsocket.fixtures.LogCapture;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-@DisplayName("The quiet log")
 class QuietLogTest {
 
     private final AtomicLong clock = new AtomicLong(Long.MAX_VALUE - 5);

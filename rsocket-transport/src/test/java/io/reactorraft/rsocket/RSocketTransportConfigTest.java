@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The configuration of the transport")
 class RSocketTransportConfigTest {
 
     private final RSocketTransportConfig defaults = RSocketTransportConfig.defaults();

@@ -10,11 +10,9 @@ import io.reactorraft.testkit.TransportNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The contract of all transports, kept over real sockets. */
-@DisplayName("The RSocket transport")
 class RSocketTransportTest extends TransportContract {
     private final List<TcpProxy> proxies = new ArrayList<>();
 

@@ -19,7 +19,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -28,7 +27,6 @@ import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
 @Tag("campaign")
-@DisplayName("A snapshot on its way")
 class SnapshotsTest {
 
     private static final SnapshotMetadata SNAPSHOT = SnapshotMetadata.newBuilder()

@@ -13,10 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A batch")
 class BatchTest {
 
     private final SplittableRandom random = new SplittableRandom(1);

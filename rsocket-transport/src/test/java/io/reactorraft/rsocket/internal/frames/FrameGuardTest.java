@@ -17,10 +17,8 @@ import io.rsocket.frame.RequestResponseFrameCodec;
 import io.rsocket.frame.SetupFrameCodec;
 import io.rsocket.util.EmptyPayload;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The guard of a connection")
 class FrameGuardTest {
 
     private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);

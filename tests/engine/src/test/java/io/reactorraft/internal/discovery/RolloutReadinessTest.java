@@ -9,11 +9,9 @@ import io.reactorraft.internal.discovery.Deployment.Pod;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
-@DisplayName("A new instance beside one that has the state")
 class RolloutReadinessTest {
 
     private static final Duration PATIENCE = Deployment.SETTLE.multipliedBy(RolloutReadiness.PATIENCE_IN_SETTLE_TIMES);

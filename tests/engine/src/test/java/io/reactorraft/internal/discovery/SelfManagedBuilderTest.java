@@ -11,11 +11,9 @@ import io.reactorraft.RaftNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
-@DisplayName("The builder of a self-managed node")
 class SelfManagedBuilderTest {
 
     private static final Discovery NOBODY = () -> Mono.just(Set.of());

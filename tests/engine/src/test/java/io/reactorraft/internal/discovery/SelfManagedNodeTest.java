@@ -17,12 +17,10 @@ import io.reactorraft.spi.Metric;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-@DisplayName("A process that outlives its membership")
 class SelfManagedNodeTest {
 
     private final Deployment pods = new Deployment();
