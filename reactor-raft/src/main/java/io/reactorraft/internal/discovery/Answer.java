@@ -10,11 +10,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came back from a listed address.
+ * The result of asking one address during discovery: either the note in which that instance describes itself, or the
+ * reason why no note came. {@link Questions} makes the answers, and both searches decide by them.
  *
- * @param note null: no answer
- * @param failure why there is no answer, in one line
- * @param refused what the other side has refused; null: nothing
+ * <p>The kinds of failure are kept apart because {@link RolloutReadiness} draws different conclusions from them. A
+ * refused connection suggests that no node runs at the address. A refused handshake shows that a node does run there. A
+ * timeout shows nothing.
+ *
+ * @param note the other instance's description of itself, or null if it did not answer
+ * @param failure the reason why there is no note, in one line; empty if there is a note
+ * @param refused whether the connection or the handshake was refused, or null if neither was
  */
 public record Answer(
         String address, @Nullable SearchNote note, String failure, DialRefusedException.@Nullable Kind refused) {
@@ -39,7 +44,7 @@ public record Answer(
         return refused == DialRefusedException.Kind.CONNECTION;
     }
 
-    /** Whether nothing is known of the address, as after a timeout or a reset. */
+    /** Returns whether nothing is known about the address, as after a timeout or a connection reset. */
     boolean isUnknown() {
         return note == null && refused == null;
     }
@@ -48,7 +53,7 @@ public record Answer(
         return note != null && note.getPhase() == phase;
     }
 
-    /** The group of a member; null for every other answer. */
+    /** Returns the group of the answering instance if that instance is a member, and null otherwise. */
     @Nullable
     public GroupOrigin group() {
         return note != null && is(SearchNote.Phase.MEMBER) ? note.getGroup() : null;
@@ -58,7 +63,7 @@ public record Answer(
         return note != null && is(SearchNote.Phase.MEMBER) && note.getHasLeader();
     }
 
-    /** The youngest group among these answers. */
+    /** Returns the youngest group among these answers. If two groups meet, the younger group goes on. */
     public static Optional<GroupOrigin> youngestGroup(List<Answer> answers) {
         return answers.stream().flatMap(each -> Stream.ofNullable(each.group())).max(Origins.BY_YOUTH);
     }

@@ -17,7 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
-/** Chooses the address of an instance that no list names. */
+/**
+ * Chooses the host and port of an instance that finds its group through a store.
+ *
+ * <p>With a list of instances, {@link LocalAddress} finds the instance's address in the list. With a store there is no
+ * list, so the instance must guess where the others can reach it, unless its address is configured. It prefers the
+ * local IP address from which it reaches the store. {@code RecordSource} asks for the address.
+ *
+ * <p><b>Threads.</b> Any. The choice runs on the blocking scheduler, because it resolves names and binds sockets.
+ */
 public final class ChosenAddress {
 
     static final int DEFAULT_PORT = 7001;
@@ -30,12 +38,12 @@ public final class ChosenAddress {
 
     private ChosenAddress() {}
 
-    /** Whether the setting leaves the port to the system. */
+    /** Returns whether the listen setting has port 0, which lets the operating system choose the port. */
     public static boolean takesAnyPort(String listen) {
         return listen.endsWith(ANY_PORT);
     }
 
-    /** Where an instance with this setting and this address listens. */
+    /** Returns the address to bind: the listen setting, with port 0 replaced by the port of the instance's address. */
     static String listener(String listen, String address) {
         return takesAnyPort(listen) ? hostOf(listen) + address.substring(address.lastIndexOf(':')) : listen;
     }
@@ -45,11 +53,12 @@ public final class ChosenAddress {
     }
 
     /**
-     * Emits {@code host:port}.
+     * Emits the chosen address as {@code host:port}. The port is not reserved, so another process may take it before
+     * the transport binds it. {@link GroupSource#givesPortUp} handles that case.
      *
-     * @param storeHost empty: unknown
-     * @param listen null: not said
-     * @param port 0: the default port, or else a free one
+     * @param storeHost the host of the store, or empty if that is unknown
+     * @param listen the configured address to bind, or null if there is none
+     * @param port the port to use without a listen setting; 0 means the default port or, if that is taken, a free port
      */
     public static Mono<String> towards(String storeHost, @Nullable String listen, int port) {
         return Mono.fromCallable(() -> choose(storeHost, listen, port)).subscribeOn(RaftSchedulers.blocking());
@@ -58,7 +67,7 @@ public final class ChosenAddress {
     private static String choose(String storeHost, @Nullable String listen, int port) throws IOException {
         if (listen == null) {
             InetAddress host = host(storeHost);
-            String address = spelled(host) + ":" + (port == 0 ? freePort(host) : port);
+            String address = format(host) + ":" + (port == 0 ? freePort(host) : port);
             if (!host.isLoopbackAddress() && sourceTowards(storeHost).allMatch(InetAddress::isLoopbackAddress)) {
                 LOG.info(
                         "This instance listens at {}, which its network can reach. The store is on this machine or at an unknown host,"
@@ -71,10 +80,14 @@ public final class ChosenAddress {
         String host = hostOf(listen);
         String bound =
                 takesAnyPort(listen) ? ":" + bind(InetAddress.getByName(host), 0) : listen.substring(host.length());
-        return (ALL_INTERFACES.contains(host) ? spelled(host(storeHost)) : host) + bound;
+        return (ALL_INTERFACES.contains(host) ? format(host(storeHost)) : host) + bound;
     }
 
-    /** A store on loopback may be a proxy, and says nothing of where the other instances are. */
+    /**
+     * Returns the local address from which the store is reached, or else an address of the first usable network
+     * interface, preferably IPv4. Loopback is the last resort even if the store is on loopback: such a store may be a
+     * proxy, and does not show where the other instances are.
+     */
     private static InetAddress host(String storeHost) throws SocketException {
         Stream<InetAddress> all = NetworkInterface.networkInterfaces()
                 .filter(ChosenAddress::isUp)
@@ -95,7 +108,10 @@ public final class ChosenAddress {
         }
     }
 
-    /** Asks the routing table. Connecting a datagram socket sends nothing. */
+    /**
+     * Asks the routing table for the local address that leads to the host. Connecting a datagram socket sends no
+     * packet.
+     */
     private static Stream<InetAddress> sourceTowards(String host) {
         if (host.isEmpty()) {
             return Stream.empty();
@@ -122,7 +138,8 @@ public final class ChosenAddress {
         }
     }
 
-    private static String spelled(InetAddress host) {
+    /** Formats a host for use in an address. An IPv6 address gets brackets, and loses its scope id. */
+    private static String format(InetAddress host) {
         return host instanceof Inet4Address
                 ? host.getHostAddress()
                 : "[" + host.getHostAddress().replaceFirst("%.*", "") + "]";

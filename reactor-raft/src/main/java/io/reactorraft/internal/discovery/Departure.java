@@ -4,9 +4,11 @@ import io.reactorraft.proto.GroupOrigin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a membership ends.
+ * The reason why a member gives its group up while the process goes on. {@link GroupSource#watch} emits a departure,
+ * and {@code MembershipRun} then logs the reason and ends the membership.
  *
- * @param reason follows the name of the member in a log line
- * @param yieldsTo the younger group that was met; null: none
+ * @param reason the rest of a sentence that begins with the member's name, such as "was removed from its group"
+ * @param yieldsTo the younger group that the member has met, or null if it leaves for another reason. The instance
+ *     saves its state to a file if that group lacks a part of the state.
  */
 public record Departure(String reason, @Nullable GroupOrigin yieldsTo) {}

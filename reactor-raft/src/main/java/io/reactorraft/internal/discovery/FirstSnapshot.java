@@ -28,29 +28,43 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Bootstraps a group: writes its first snapshot into an empty log, with this instance as the only member. Every other member gets a
- * snapshot first, too, which replaces whatever its state machines held.
+ * Bootstraps a group by writing the group's first snapshot into an empty log, with this instance as the only voter. An
+ * ordinary node then starts from that snapshot.
  *
- * <p>The group begins with the versions that were in force, or that all instances know. The founder may be the only one that knows later
- * ones.
+ * <p>The group begins with a snapshot because the state machines outlive their groups. The snapshot carries the
+ * founder's state into the new group. Every other member also receives a snapshot first, which replaces the state that
+ * its state machines still hold from an earlier group.
+ *
+ * <p>A group with a survivor's state keeps the versions of the rules that were in force. An empty group begins with the
+ * latest versions that all answering instances know. The founder's own versions would not do, because during a rollout
+ * the founder may be the only instance that knows them.
+ *
+ * <p><b>Threads.</b> {@code MembershipRun} or {@code Takeover} makes this object on the control queue. The state
+ * machines are captured on the apply thread.
  */
 public final class FirstSnapshot {
 
-    /** Earlier groups that a group remembers. An instance may miss a short-lived group, and its older state is not lost for that. */
+    /**
+     * The number of earlier groups that a group remembers as the sources of its state. The direct predecessor is not
+     * enough: an instance that has missed a short-lived group would take the next group for an unrelated group, save
+     * its state to a file and raise a false alarm.
+     */
     static final int MAX_SOURCES = 8;
 
     private final Instance instance;
     private final @Nullable AppliedView survivor;
+    // The notes of this instance and of all instances that answered.
     private final List<SearchNote> all;
     private final GroupOrigin origin;
     private final @Nullable Inheritance inheritance;
 
     /**
-     * Writes nothing yet.
+     * Computes the identity of the new group, and writes nothing yet. A takeover must put that identity into the record
+     * before the group begins.
      *
-     * @param survivor what the state machines hold; null: the group begins empty
-     * @param others what all other instances have said in the deciding round
-     * @param inheritance null: the group has no store
+     * @param survivor describes the state that the state machines hold, or is null if the group begins empty
+     * @param others the notes with which the other instances answered in the deciding round
+     * @param inheritance the values from the record of the previous group, or null if the group has no store
      */
     public FirstSnapshot(
             Instance instance,
@@ -64,6 +78,8 @@ public final class FirstSnapshot {
         this.all = Stream.concat(Stream.of(own), others.stream()).toList();
         long now = instance.threads().wallClock().millis();
         long seen = all.stream().mapToLong(SearchNote::getTerm).max().orElseThrow();
+        // Terms must rise from group to group. The clock ensures that when no instance has survived, and the highest
+        // term seen ensures it when this clock is behind.
         GroupOrigin.Builder begun = GroupOrigin.newBuilder()
                 .setFirstTerm(Math.max(now, Math.max(seen, Genesis.TERM) + 1))
                 .setTimeMillis(now)
@@ -87,9 +103,13 @@ public final class FirstSnapshot {
         return origin;
     }
 
-    /** Log and snapshots are open, and empty. */
+    /**
+     * Captures the state machines, saves the snapshot, and marks it in the log. The log and the snapshot store must be
+     * open and empty.
+     */
     public Mono<Void> write(NodeServices services, Path dataDir, io.reactorraft.proto.Member self) {
         Scheduler apply = instance.threads().apply();
+        // Even without a usable state, the state machines may hold something, such as half of a snapshot.
         Mono<Void> prepared = survivor == null ? instance.machines().restoreFirstStates(apply) : Mono.empty();
         return prepared.then(openStore(dataDir))
                 .then(Mono.fromCallable(
@@ -99,7 +119,10 @@ public final class FirstSnapshot {
                 .flatMap(saved -> Founding.mark(services.log(), services.snapshots(), saved));
     }
 
-    /** Only a standalone node may have a store. Its member begins the store anew, from this snapshot. */
+    /**
+     * Opens an empty store for a {@code DiskStateMachine}, which only a standalone node may have here. The member later
+     * begins that store anew from this snapshot.
+     */
     private Mono<Void> openStore(Path dataDir) {
         DiskStore store = instance.machines().store();
         StoreFolder folder = new StoreFolder(dataDir, instance.settings().groupId());
@@ -108,12 +131,16 @@ public final class FirstSnapshot {
                 : store.close(instance.threads().apply()).then(Mono.fromRunnable(() -> store.openEmpty(folder)));
     }
 
-    /** All of the snapshot but the state machines. Sessions end with their group. */
+    /**
+     * Returns everything in the snapshot except the content of the state machines. The members and the sessions of the
+     * previous group are dropped.
+     */
     private SnapshotMetadata outline(io.reactorraft.proto.Member self) {
         GroupState.Builder group = survivor == null ? empty() : survivor.withoutMembersAndSessions();
         if (inheritance != null) {
             inheritance.addPartsWithClaims(group, instance.machines().program());
         }
+        // The origin takes the place of the first data directory's id, so every handshake compares the origin.
         group.setOwnRulesVersion(group.getRulesVersion())
                 .addMembers(self)
                 .addDataIds(origin.toByteString())
@@ -127,9 +154,11 @@ public final class FirstSnapshot {
                 .build();
     }
 
+    /** Prepares one state machine, after its {@code begunAnew} and before its state is captured. */
     private void begun(PartState part) {
         DiskStore store = part.store();
-        if (store != null) { // a store is promised a commit before each snapshot, and nobody reads this note
+        // A DiskStateMachine is promised a commit before each snapshot. The note of this commit is never read.
+        if (store != null) {
             store.commit(new Note(StoreNote.getDefaultInstance()).encode());
         }
         if (inheritance != null) {
@@ -137,6 +166,7 @@ public final class FirstSnapshot {
         }
     }
 
+    /** Returns the versions of a group that begins empty. A part is left out if any instance lacks that part. */
     private GroupState.Builder empty() {
         int rules = knownToAll(SearchNote::getStateVersion);
         GroupState.Builder group =

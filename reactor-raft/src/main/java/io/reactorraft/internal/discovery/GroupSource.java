@@ -8,54 +8,74 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * What tells one membership which group exists: a list of the instances ({@code ListSource}), or a record in a store ({@code RecordSource}).
+ * The way in which one membership learns which group exists: by a list of the instances ({@code ListSource}), or by a
+ * record in a store ({@code RecordSource}). This interface lets {@code MembershipRun} run the same life cycle for both.
  *
- * <p><b>Threads.</b> The control queue; {@link #hasSettled} and {@link #awaitStored} on any thread.
+ * <p>Each membership has its own source. It calls {@link #ownAddress}, {@link #search}, {@link #made} and
+ * {@link #watch} in this order, and finally {@link #end} or {@link #leave}.
+ *
+ * <p><b>Threads.</b> The control queue. {@link #hasSettled} and {@link #awaitStored} may be called on any thread.
  */
 public interface GroupSource {
 
-    /** How long an instance without the group's state waits for a leader. */
+    /** The time for which a member without the group's state waits for a leader before it searches again. */
     Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Emits where this instance is reached. {@code waits} runs whenever a try has not shown that. */
+    /**
+     * Emits the address at which other instances reach this instance, and retries until the address is known.
+     *
+     * @param waits runs after each try that found no address, so that the node's start can complete meanwhile
+     */
     Mono<String> ownAddress(Runnable waits);
 
-    /** The port is taken. Returns whether the next membership gets another one. */
+    /**
+     * Called when the port cannot be bound. If the source is free to choose another port for the next membership, it
+     * forgets this port and returns true.
+     */
     default boolean givesPortUp() {
         return false;
     }
 
-    /** Whether this instance agrees to a bootstrap. */
+    /** Returns whether this instance has waited long enough to agree to a bootstrap. */
     boolean hasSettled();
 
+    /** Searches in rounds until the instance may join or begin a group, and emits that decision. */
     Mono<Decision> search(Questions questions);
 
-    /** True from the very task that decides, so that no later answer says "I search". */
+    /**
+     * Returns whether the search has decided. This must become true in the same task that decides. Otherwise the
+     * instance could still answer "I search", and another instance could bootstrap a second group because of that
+     * answer.
+     */
     boolean hasDecided();
 
     /** Called before another instance's question is answered. */
     default void asked(SearchNote own, SearchNote asker) {}
 
+    /** Returns the lease without which the member may not serve as leader. Only a group in a store has such a lease. */
     default GroupLease lease() {
         return GroupLease.NONE;
     }
 
-    /** The member is about to start. */
+    /** Called when the member's node has been created, before that node starts. */
     default void made(LocalNode<?, ?> member) {}
 
-    /** Emits once the group is to be given up. */
+    /** Watches the running member, and emits when the member must give its group up. */
     Mono<Departure> watch(LocalNode<?, ?> member, Questions questions);
 
-    /** As {@code SelfManagedGroup.awaitStored}, for a command of the member's group. */
+    /** Implements {@code SelfManagedGroup.awaitStored} for the command at this index of the member's log. */
     default Mono<Void> awaitStored(long index) {
         return Mono.empty();
     }
 
-    /** The process stops, and the member, if there is one, has stopped. Never fails. */
+    /**
+     * Does the last work when the process stops, such as saving the state in the store. The member, if there is one,
+     * has stopped already. Never fails.
+     */
     default Mono<Void> leave(@Nullable LocalNode<?, ?> member) {
         return Mono.empty();
     }
 
-    /** The membership is over, and the process goes on. */
+    /** Called when the member gives its group up and the process goes on. */
     default void end() {}
 }

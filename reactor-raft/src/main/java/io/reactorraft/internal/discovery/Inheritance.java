@@ -16,13 +16,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a new group takes from the record of the group before it.
+ * The values that a new group takes over from the store's record of the previous group: the ceilings of terms and
+ * fencing tokens, and the claims.
  *
- * @param claims by the name of each part that has stored some
+ * <p>The ceilings keep terms and tokens rising even if the new founder's clock is behind. The claims, such as the
+ * firings that jobs have taken, are stored more often than the whole state, so the new group would forget some of them
+ * if it relied on the state alone. {@code Takeover} reads these values, and {@link FirstSnapshot} applies them.
+ *
+ * @param claims the stored claims of each part that has any, by the name of the part
  */
 public record Inheritance(GroupRecord record, Map<String, Map<String, byte[]>> claims) {
 
-    /** {@code state} is what the group begins with; null: nothing. */
+    /**
+     * Completes the new group's origin. Raises the first term above the record's ceiling, and notes where the state
+     * comes from and whether the state and the claims are complete.
+     *
+     * @param state the state with which the group begins, or null if it begins empty
+     */
     void describe(GroupOrigin.Builder origin, @Nullable AppliedView state) {
         boolean isSaved =
                 state != null && Positions.of(state).equals(record.getState().getPosition());
@@ -32,7 +42,10 @@ public record Inheritance(GroupRecord record, Map<String, Map<String, byte[]>> c
                 .setHasAllClaims(record.hasClaims() || state == null);
     }
 
-    /** The state may be from before a part began that has claims. */
+    /**
+     * Adds each part of this program that has stored claims but is missing from the state. The state may have been
+     * saved before that part began, and only the parts of the group receive their claims.
+     */
     void addPartsWithClaims(GroupState.Builder group, Program program) {
         SortedMap<String, Part> parts = new TreeMap<>();
         program.wantedParts().stream()
@@ -42,7 +55,7 @@ public record Inheritance(GroupRecord record, Map<String, Map<String, byte[]>> c
         group.clearParts().addAllParts(parts.values());
     }
 
-    /** Apply thread. */
+    /** Gives a state machine its stored claims and the floor for its fencing tokens. Runs on the apply thread. */
     void handTo(PartState part, Instant now) {
         if (part.machine().state() instanceof Claimant claimant) {
             claimant.resume(claims.get(part.name()), record.getTokenCeiling(), now);

@@ -10,10 +10,18 @@ import java.time.Duration;
 import reactor.core.publisher.Mono;
 
 /**
- * What all memberships of one process share.
+ * The fixed context that all memberships of a self-managed node share: settings, state machines, threads and life
+ * cycle. A membership is replaced whenever its group ends, but the application keeps one node, so these things must
+ * live outside the membership.
  *
- * @param threads its apply and signal schedulers are serial queues, so the work of one membership comes before that of the next
- * @param control runs every decision, and every answer to another instance
+ * <p>{@code SelfManagedNode} makes the instance, and most classes of discovery use it, on any thread. The knowledge
+ * that changes over time is in {@link InstanceState}.
+ *
+ * @param threads the shared threads. The apply and signal schedulers are serial queues, so the work of one membership
+ *     runs before the work of the next membership.
+ * @param lifecycle the life cycle of the node that the application sees, not that of a member
+ * @param control the control queue. It runs every decision and every answer to another instance, so that no answer is
+ *     given in the middle of a decision.
  */
 public record Instance(
         InstanceSettings settings,
@@ -47,13 +55,16 @@ public record Instance(
         return Mono.delay(time, threads.timers()).publishOn(control).then();
     }
 
-    /** Repeats the try, with pauses, until it emits. */
+    /** Subscribes to the attempt again and again, with a pause in between, until the attempt emits a value or fails. */
     public <T> Mono<T> untilEmitted(Mono<T> attempt, Duration pause) {
         return attempt.repeatWhenEmpty(
                 rounds -> rounds.concatMap(round -> pause(pause).thenReturn(round)));
     }
 
-    /** Waits for the step, for one share of the time that a stop may take. A slower step goes on by itself. Never fails. */
+    /**
+     * Waits for a step of a shutdown, for at most one share of {@code stopGrace}. A slower step is not cancelled: it
+     * goes on in the background. Never fails.
+     */
     public Mono<Void> briefly(Mono<Void> step) {
         return step.cache()
                 .timeout(NodeSettings.shareOfGrace(settings.config(), 1), threads.timers())
@@ -64,7 +75,7 @@ public record Instance(
         services.metrics().record(metric, settings.groupId(), null, 1);
     }
 
-    /** The beginning of each line that this membership logs. */
+    /** Returns the beginning of each log line of the membership with this id. */
     public String logPrefix(String id) {
         return settings.groupId() + "/" + id;
     }

@@ -16,7 +16,14 @@ import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What each membership works with. Each function gets the id of a new membership, which closes what the function makes. */
+/**
+ * The factories and services from which each membership gets its transport, log, snapshot store and directory. A node
+ * with fixed members needs one of each. A self-managed node needs factories, because it never reuses any of them in a
+ * later membership.
+ *
+ * <p>The node's builder supplies the factories, and simulations supply their own. Each factory receives the id of a new
+ * membership. {@code MemberResources} opens and closes the objects that the factories make.
+ */
 public record InstanceServices(
         Function<String, ? extends Transport> transports,
         Function<String, ? extends LogStore> logs,
@@ -29,7 +36,10 @@ public record InstanceServices(
         metrics = SafeMetrics.of(metrics);
     }
 
-    /** Services without a port. Their only files are those of a {@code DiskStateMachine}, in a temporary directory below {@code parent}. */
+    /**
+     * Returns the services of a standalone node, which has no port and keeps its log in memory. Only a
+     * {@code DiskStateMachine} gets files, in a temporary directory below {@code parent}.
+     */
     public static InstanceServices inMemory(
             StateMachine<?, ?> own, @Nullable Path parent, RaftMetrics metrics, Tracing tracing) {
         return new InstanceServices(
@@ -41,7 +51,10 @@ public record InstanceServices(
                 tracing);
     }
 
-    /** The inner node closes none of them: the search uses them before it, and answers until it has ended. */
+    /**
+     * Makes the services of one membership. The member's node does not own them and closes none of them, because
+     * discovery uses them before that node starts, and still answers questions after that node has stopped.
+     */
     public NodeServices ofMember(String id) {
         return new NodeServices(
                 transports.apply(id), false, logs.apply(id), false, snapshots.apply(id), false, metrics, tracing);

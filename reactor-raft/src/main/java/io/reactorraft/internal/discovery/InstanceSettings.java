@@ -14,12 +14,18 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * The configuration of a node that finds its group by itself.
+ * The immutable configuration of a node that finds its group by itself, as the node's builder has collected it. It has
+ * no node id, no data directory and no members, because these differ in each membership. {@link #ofMember} completes
+ * the settings for one membership.
  *
- * @param address where other instances reach this one; null: the listed address that this machine has
- * @param listen the address that the node binds; null: its own address
- * @param isStandalone whether the node asks nobody, and bootstraps a group at once
- * @param leaderPriority of each membership of this instance
+ * @param address the address at which other instances reach this instance. If null, the instance finds its address in
+ *     the list or, with a store, chooses an address.
+ * @param listen the address that the node binds, or null to bind the instance's own address
+ * @param settle the time for which an instance must be without a group before it agrees to a bootstrap, so that every
+ *     list names the instance by then
+ * @param maxVoters the largest number of voters; further members are learners
+ * @param isStandalone whether the node bootstraps a group of one at once, without any search
+ * @param leaderPriority the leader priority that each membership of this instance has
  */
 public record InstanceSettings(
         String clusterId,
@@ -34,7 +40,9 @@ public record InstanceSettings(
         boolean isStandalone,
         int leaderPriority) {
 
+    /** Allows for a list that is 35 s old, and leaves 5 s for a round of the search. */
     public static final Duration DEFAULT_SETTLE = Duration.ofSeconds(40);
+
     public static final int DEFAULT_MAX_VOTERS = 5;
 
     public InstanceSettings {
@@ -44,7 +52,7 @@ public record InstanceSettings(
         }
     }
 
-    /** A group of one. Nobody ever dials its address. */
+    /** Returns the settings for a group of one. The address is a placeholder that is never dialled. */
     public static InstanceSettings standalone(
             String clusterId, String groupId, Map<String, String> tags, RaftConfig config) {
         String address = "standalone:0";
@@ -62,12 +70,18 @@ public record InstanceSettings(
                 0);
     }
 
-    /** The names that a certificate of all instances may have. A store has no DNS name, so the cluster id stands for it. */
+    /**
+     * Returns the names that a TLS certificate shared by all instances may have. Discovery through a store has no DNS
+     * name, so the cluster id is used instead.
+     */
     public List<String> serviceNames() {
         return discovery instanceof StoreDiscovery ? List.of(clusterId) : discovery.serviceNames();
     }
 
-    /** The settings of one membership. {@code seeds} is empty for the member that bootstraps the group. */
+    /**
+     * Returns the settings of one membership's node. A member with seeds joins through them as a learner. The member
+     * that bootstraps the group has no seeds, and is a voter.
+     */
     public NodeSettings ofMember(String id, String at, Path directory, List<String> seeds) {
         return new NodeSettings(
                 clusterId,

@@ -6,7 +6,15 @@ import io.reactorraft.internal.groupstore.StoreContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an instance knows across its memberships. Each component says on which threads it may be used. */
+/**
+ * Bundles the mutable knowledge that an instance keeps from one membership to the next. For example, a survivor must
+ * still know which state it holds, and an instance that was ready must stay ready.
+ *
+ * <p>{@code Memberships} makes one bundle, and passes it to each membership with its search and its watch. The fixed
+ * context is in {@link Instance}. Each component's class says on which threads it may be used.
+ *
+ * @param store the access to the group's store, or null if the discovery has no store
+ */
 public record InstanceState(
         Listing listing,
         Waivers waivers,

@@ -13,28 +13,42 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * The state machines between two memberships, and what they hold. They keep the state of a group until the next group's snapshot replaces
- * it, so that a survivor can bootstrap a group from that state.
+ * Tracks which state the application's state machines hold between two memberships.
  *
- * <p><b>Threads.</b> The control queue; the state machines are called on the apply thread, while no member runs.
+ * <p>The state machines keep the state of a group until a snapshot of the next group replaces it. So a survivor of a
+ * lost majority can bootstrap the next group from its state, and the searches prefer the instance with the newest
+ * state. If the instance instead goes over to a group that lacks some of its state, this class first saves the state to
+ * a file, so that no writes vanish unnoticed.
+ *
+ * <p><b>Threads.</b> The control queue. The state machines are called on the apply thread, while no member runs.
  */
 public final class KeptMachines {
 
-    /** Files that the status names. */
+    /** The number of saved files that the status names. Older files stay on the disk. */
     static final int MAX_NAMED_FILES = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(KeptMachines.class);
 
     private final Instance instance;
-    private @Nullable AppliedView held; // null: no state that counts
+
+    /** The group and the index of the state in the state machines, or null if they hold no usable state. */
+    private @Nullable AppliedView held;
+
+    /** Whether the held state is already in a file or came from the store, so that it need not be saved. */
     private boolean isSaved;
+
     private volatile List<String> files = List.of();
 
     KeptMachines(Instance instance) {
         this.instance = instance;
     }
 
-    /** A member has ended. {@code remains} is null if its state is half restored, or halted: that counts as none. */
+    /**
+     * Records the state that an ended member has left in the state machines.
+     *
+     * @param remains null if the state is unusable, because a snapshot is half restored or a state machine has halted.
+     *     An index of 0 means that the member never touched the state machines, so they still hold the earlier state.
+     */
     public void take(@Nullable AppliedView remains) {
         if (remains == null) {
             held = null;
@@ -44,7 +58,7 @@ public final class KeptMachines {
         }
     }
 
-    /** The state machines hold what the store has. */
+    /** Records that the state machines were loaded with the saved state from the store. */
     public void loaded(AppliedView state) {
         held = state;
         isSaved = true;
@@ -55,6 +69,10 @@ public final class KeptMachines {
         return held;
     }
 
+    /**
+     * Returns the part of this instance's rank that says how new its state is. Indexes begin again in each group, so
+     * the rank also has the first term of the state's group.
+     */
     public SearchRank.Builder rank() {
         AppliedView view = held;
         return view == null
@@ -64,7 +82,11 @@ public final class KeptMachines {
                         .setIndex(view.index());
     }
 
-    /** Saves the state to a file if this group lacks some of it. Emits, on the control queue, a sentence that tells of it. Never fails. */
+    /**
+     * Saves the held state to a file if the given group may lack some of that state. Emits a sentence about the outcome
+     * on the control queue, or completes empty if nothing had to be saved. Never fails: if the file cannot be written,
+     * the loss is logged and the instance goes on.
+     */
     public Mono<String> saveUnlessPartOf(GroupOrigin group, String id) {
         return Mono.defer(() -> {
             AppliedView view = held;
@@ -88,6 +110,10 @@ public final class KeptMachines {
         });
     }
 
+    /**
+     * Returns whether the group is the state's own group, or descends from that group at this index or a later index.
+     * The founder's id identifies a group, since no id is used twice.
+     */
     private static boolean isPartOf(GroupOrigin group, AppliedView state) {
         String own = Origins.of(state.roster()).getFounder();
         return group.getFounder().equals(own)
@@ -103,7 +129,7 @@ public final class KeptMachines {
         return "Its state is saved in " + file;
     }
 
-    /** Any thread. */
+    /** Returns the names of the latest files with saved states. May be called on any thread. */
     public List<String> files() {
         return files;
     }

@@ -14,52 +14,87 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Looks the list up, and knows what follows from it for this instance: its address, and whether it is listed in time.
+ * Looks up the list of instances, and remembers the latest list, this instance's own address, and whether the list
+ * named this instance in time.
  *
- * <p><b>Threads.</b> The control queue; the getters on any thread.
+ * <p>A bootstrap is safe only if the list names every running instance. An instance cannot check that for others, but
+ * it sees how the list treats the instance itself. A list that names it late, or only after it has become ready, may
+ * hide other instances too. This class then delays a bootstrap ({@link #hasSettled}) or forbids it ({@link #bars}). It
+ * also supplies the alarm {@code NOT_LISTED}.
+ *
+ * <p>{@code ListSearch} and {@code ListWatch} look the list up in each round. With a store nothing is looked up, and
+ * this class only holds the chosen address and the addresses of the members.
+ *
+ * <p><b>Threads.</b> The control queue. The getters that read only volatile fields may be called on any thread.
  */
 public final class Listing {
 
-    /** From the begin of a look-up to the decision. The settle time has 5 s for it, beyond the age of the oldest list. */
+    /**
+     * The longest time from the start of a look-up to a bootstrap, and also the timeout of a look-up. It fits into the
+     * 5 s by which the settle time must exceed the age of the oldest list.
+     */
     public static final Duration MAX_ROUND = Duration.ofSeconds(4);
 
-    /** Several times the members that a group can have. */
+    /** A longer list fails the look-up. The limit is several times the number of members that a group can have. */
     static final int MAX_ADDRESSES = 1_024;
 
-    /** From readiness to a list that shows it: one for the age of the list, and one for the probe. */
+    /**
+     * The number of settle times within which a list of ready instances is expected to show a newly ready instance: one
+     * for the age of the list, and one for the platform's readiness probe.
+     */
     static final int SETTLE_TIMES_AFTER_READINESS = 2;
 
     private final Instance instance;
     private final InstanceSettings settings;
     private long startedNanos;
+
+    /** The time at which the node became ready without a group, or null if that has not happened. */
     private @Nullable Long readyNanos;
+
+    /** The time of the latest call of {@code SelfManagedGroup.readinessChanged}, or null if there was none. */
     private @Nullable Long probeChangedNanos;
+
+    /** Whether the first list that named this instance may have done so only because the instance became ready. */
     private boolean followsReadiness;
+
     private volatile long firstListedNanos;
     private volatile List<String> latest = List.of();
     private volatile @Nullable String address;
+
+    /** The reason why the latest look-up failed, or null if it succeeded. */
     private volatile @Nullable String failure;
+
+    /** Whether any list has named this instance. Never reset. */
     private volatile boolean wasListed;
+
+    /** Whether a look-up after the settle time showed that no list had named this instance yet. Never reset. */
     private volatile boolean wasOverdue;
+
+    /** Whether the latest list lacks this instance although the settle time is over. This raises the alarm. */
     private volatile boolean isMissing;
 
     Listing(Instance instance) {
         this.instance = instance;
         this.settings = instance.settings();
         this.address = settings.address();
-        this.wasListed = settings.discovery() instanceof StoreDiscovery; // it waits for no list
+        // An instance with a store waits for no list.
+        this.wasListed = settings.discovery() instanceof StoreDiscovery;
     }
 
-    /** The node starts. */
+    /** Records the start of the node, from which the list has one settle time to name this instance. */
     public void begin() {
         startedNanos = instance.nanoTime();
     }
 
-    /** Emits the sorted list on the control queue; nothing if the look-up has failed. Fails if the own address is ambiguous. */
+    /**
+     * Looks the list up, and emits it sorted on the control queue. If the look-up fails, records the reason for the
+     * alarm and completes empty. Fails only if several listed addresses could be this instance's own.
+     */
     public Mono<List<String>> lookUp() {
         return Mono.defer(() -> {
             boolean isDue =
                     instance.nanoTime() - startedNanos >= settings.settle().toNanos();
+            // The discovery may be the application's code, so it is kept off the threads of the timers.
             return Mono.defer(settings.discovery()::addresses)
                     .subscribeOn(RaftSchedulers.offTimers())
                     .cancelOn(RaftSchedulers.offTimers())
@@ -103,12 +138,15 @@ public final class Listing {
                         .doOnNext(found -> address = found);
     }
 
+    /** Records a list. {@code isDue} says whether the settle time was over when the look-up began. */
     private void take(List<String> list, boolean isDue) {
         latest = list;
         failure = null;
         boolean isNamed = namesThisInstance(list);
         if (isNamed && !wasListed) {
             firstListedNanos = instance.nanoTime();
+            // Readiness is ruled out as the cause only if both the node and the application became ready long ago. An
+            // application that starts slowly passes its probe much later than its node becomes ready.
             followsReadiness = readyNanos != null && !(isLongAgo(readyNanos) && isLongAgo(probeChangedNanos));
             wasListed = true;
         }
@@ -116,6 +154,7 @@ public final class Listing {
         isMissing = isDue && !isNamed;
     }
 
+    /** Returns whether a list would have shown an event of this time earlier. An unknown time is not long ago. */
     private boolean isLongAgo(@Nullable Long nanos) {
         return nanos != null
                 && instance.nanoTime() - nanos
@@ -127,17 +166,17 @@ public final class Listing {
         return own != null && list.contains(own);
     }
 
-    /** With a store, the instance chooses its address itself; null: it chooses again. */
+    /** Sets the address that an instance with a store has chosen. Null makes the next membership choose again. */
     public void chose(@Nullable String own) {
         address = own;
     }
 
-    /** With a store, the members stand for the list. */
+    /** Sets the addresses of the members, which take the place of the list if the group has a store. */
     public void recorded(List<String> members) {
         latest = members.stream().sorted().toList();
     }
 
-    /** The list without this instance. */
+    /** Returns the list without this instance's own address. */
     public List<String> others(List<String> list) {
         return list.stream().filter(each -> !each.equals(address)).toList();
     }
@@ -151,45 +190,57 @@ public final class Listing {
         return address;
     }
 
-    /** Whether any list has named this instance. */
+    /** Returns whether any list has named this instance. */
     boolean wasListed() {
         return wasListed;
     }
 
-    /** Whether no list named this instance within its settle time. Then the list may hide other instances, too. */
+    /** Returns whether no list named this instance within its settle time. Such a list may hide other instances too. */
     boolean wasOverdue() {
         return wasOverdue;
     }
 
-    /** The instance has become ready without a group. */
+    /** Records that the instance has become ready without a group. */
     void becameReady() {
         readyNanos = instance.nanoTime();
     }
 
+    /** Records that the application starts its node, or that its readiness probe has begun to pass. */
     public void probeChanged() {
         probeChangedNanos = instance.nanoTime();
     }
 
-    /** Whether the list may have named this instance because it became ready. Such a list hides those that start or stop. */
+    /**
+     * Returns whether the list may have named this instance only because the instance became ready. Such a list hides
+     * the instances that are starting or stopping, and those instances may have a group.
+     */
     public boolean followsReadiness() {
         return followsReadiness;
     }
 
-    /** Whether the list is not fit for a bootstrap by this instance. */
+    /**
+     * Returns whether the list is too doubtful for this instance to bootstrap a group. A list that was merely late bars
+     * the instance only until it names the instance.
+     */
     public boolean bars() {
         return wasListed ? followsReadiness : wasOverdue;
     }
 
-    /** Whether the list has had its time to name everybody. One that comes late gets the settle time anew. */
+    /**
+     * Returns whether this instance has finished waiting for the list. If the list named the instance late, the settle
+     * time begins again at that moment, because other instances may still see older lists. The ordinary settle time is
+     * checked by {@code BootstrapRule}.
+     */
     public boolean hasSettled() {
         if (!wasListed) {
+            // An overdue instance is barred from bootstrapping, but it may agree to another instance's bootstrap.
             return wasOverdue;
         }
         return !wasOverdue
                 || instance.nanoTime() - firstListedNanos >= settings.settle().toNanos();
     }
 
-    /** What is wrong with the list. */
+    /** Returns an alarm if the latest look-up has failed, or if the list lacks this instance after the settle time. */
     Optional<Alarm> alarm() {
         String failed = failure;
         if (failed != null) {

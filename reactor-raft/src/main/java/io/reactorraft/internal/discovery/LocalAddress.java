@@ -10,15 +10,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Finds the listed address that a network interface of this machine has. */
+/**
+ * Finds this instance's own address in the list of instances, by comparing the list with the network interfaces of this
+ * machine. So all instances can have the same configuration. {@link Listing} uses this class if no address is
+ * configured.
+ *
+ * <p><b>Threads.</b> Any. The work runs on the blocking scheduler, because it may resolve host names.
+ */
 final class LocalAddress {
 
     private LocalAddress() {}
 
     /**
-     * Emits that address, or nothing. Errors: {@link StartRefusedException} if there are several.
+     * Emits the listed address that belongs to this machine, or completes empty if there is none. Fails with a
+     * {@link StartRefusedException} if there are several.
      *
-     * @param listen tells instances on one machine apart; null: not said
+     * @param listen the configured address to bind, or null. It distinguishes several instances on one machine.
      */
     static Mono<String> among(List<String> listed, @Nullable String listen) {
         return Mono.fromCallable(() -> find(listed, listen)).subscribeOn(RaftSchedulers.blocking());

@@ -15,16 +15,21 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Asks other instances where they stand, and answers them. The questions travel as a group of their own on the member's transport, which
- * welcomes every instance of the cluster: the Raft group refuses strangers, and they are the ones to ask.
+ * Sends discovery's questions to other instances, and answers their questions. Both a question and its answer are a
+ * {@link SearchNote}, in which the sender gives its phase, its rank and its group. Each membership has one such object.
  *
- * <p><b>Threads.</b> Answers are given, and emitted, on the control queue.
+ * <p>The Raft group refuses callers that are not its members, but discovery must talk to exactly those instances. So
+ * the questions travel on the member's transport as a second group, {@code GROUP#search}, which accepts every instance
+ * of the cluster. That group carries no Raft messages and no snapshots.
+ *
+ * <p><b>Threads.</b> This instance answers on the control queue, and the answers of others are emitted there too.
  */
 public final class Questions implements Transport.Receiver {
 
+    /** An address that has not answered within this time counts as silent. */
     public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Fewer than the transport has connections for single requests. */
+    /** The limit of concurrent questions. It is below the RSocket transport's 64 connections for single requests. */
     static final int MAX_AT_ONCE = 56;
 
     private final Instance instance;
@@ -32,7 +37,9 @@ public final class Questions implements Transport.Receiver {
     private final String group;
     private final UnaryOperator<SearchNote> answerer;
 
-    /** {@code answerer} gets the note of the asker. */
+    /**
+     * Opens nothing yet. {@code answerer} receives the note of an asking instance, and returns this instance's note.
+     */
     public Questions(Instance instance, Transport transport, UnaryOperator<SearchNote> answerer) {
         this.instance = instance;
         this.transport = transport;
@@ -40,37 +47,41 @@ public final class Questions implements Transport.Receiver {
         this.answerer = answerer;
     }
 
-    /** A transport takes names of 255 characters at most. */
+    /**
+     * Returns the name of the second group. The id is cut because a transport takes names of at most 255 characters.
+     */
     private static String groupOf(String groupId) {
         return groupId.substring(0, Math.min(groupId.length(), 248)) + "#search";
     }
 
-    /** Answers from now on. */
+    /** Begins to answer questions, until the result is disposed. */
     public Disposable open() {
         return transport.join(group, this);
     }
 
-    /** One answer for each address, in the order of the addresses. Never fails. */
+    /**
+     * Asks all addresses, and emits one answer for each, sorted by address. Never fails: a failure is an answer too.
+     */
     public Mono<List<Answer>> ask(List<String> addresses, SearchNote own) {
         return askUntil(addresses, own, TIMEOUT, answer -> false);
     }
 
-    /** The same, without the answers that come after one that is enough. */
+    /** Asks like {@link #ask}, but stops waiting for further answers as soon as one answer is enough. */
     public Mono<List<Answer>> askUntil(
-            List<String> addresses, SearchNote own, Duration patience, Predicate<Answer> isEnough) {
+            List<String> addresses, SearchNote own, Duration timeout, Predicate<Answer> isEnough) {
         return Flux.fromIterable(addresses)
-                .flatMap(address -> askOne(address, own, patience), MAX_AT_ONCE)
+                .flatMap(address -> askOne(address, own, timeout), MAX_AT_ONCE)
                 .takeUntil(isEnough)
                 .collectSortedList(Comparator.comparing(Answer::address))
                 .publishOn(instance.control());
     }
 
-    private Mono<Answer> askOne(String address, SearchNote own, Duration patience) {
+    private Mono<Answer> askOne(String address, SearchNote own, Duration timeout) {
         return Mono.defer(() -> transport.request(group, address, bytes(own)))
                 .flatMap(bytes -> Mono.fromCallable(() -> new Answer(address, SearchNote.parseFrom(bytes), "")))
                 .onErrorResume(error -> Mono.just(Answer.failed(address, error)))
-                .timeout(patience, Mono.empty(), instance.threads().timers())
-                .defaultIfEmpty(new Answer(address, null, "no answer within " + patience.toSeconds() + " s"));
+                .timeout(timeout, Mono.empty(), instance.threads().timers())
+                .defaultIfEmpty(new Answer(address, null, "no answer within " + timeout.toSeconds() + " s"));
     }
 
     @Override

@@ -1,27 +1,37 @@
 package io.reactorraft.internal.discovery;
 
 /**
- * Whether this instance and the others probably cannot reach each other, as with a laptop or a process behind a firewall. A group that such
- * an instance begins would keep all others out.
+ * Remembers whether this instance and the other instances probably cannot reach each other, although all of them reach
+ * the store. Examples are a laptop, and a process behind a firewall.
+ *
+ * <p>If such an instance took the record over, no other instance could join its group, and its lease would keep them
+ * from beginning their own group. So while the doubt lasts, {@code RecordSearch} leaves the takeover to others for a
+ * time.
  *
  * <p><b>Threads.</b> Any.
  */
 public final class Reachability {
     private volatile boolean isInDoubt;
+
+    /** Whether this instance has ever caught up in a group. */
     private volatile boolean wasAdmitted;
 
+    /** Records that a group has refused this instance because of its address. */
     public void refusedAsUnreachable() {
         isInDoubt = true;
     }
 
-    /** A living group does not answer. For a former member, that is more likely a fault that passes. */
+    /**
+     * Records that a group renews its lease but does not answer. That raises no doubt for a former member, for which a
+     * passing network fault is the more likely cause.
+     */
     public void groupIsOutOfReach() {
         if (!wasAdmitted) {
             isInDoubt = true;
         }
     }
 
-    /** This instance has caught up in a group. */
+    /** Records that this instance has caught up in a group, which ends the doubt. */
     public void admitted() {
         wasAdmitted = true;
         isInDoubt = false;

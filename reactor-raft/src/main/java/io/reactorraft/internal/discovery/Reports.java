@@ -15,16 +15,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says why the instance waits, and that two groups or applications have met: as alarms, and in the log whenever the reason changes.
+ * Tells the operator why this instance has no group, that two groups have met, or that two applications share one
+ * group.
  *
- * <p><b>Threads.</b> The control queue; the getters on any thread.
+ * <p>The searches and the watches report their findings in every round. This class keeps the latest findings as alarms
+ * for the node's status, and logs a finding only when it changes, so that a long wait does not flood the log. It
+ * decides nothing.
+ *
+ * <p><b>Threads.</b> The control queue. The getters may be called on any thread.
  */
 public final class Reports {
 
-    /** How long the alarm lasts after two groups have met. */
+    /** The time for which the alarm stays after two groups have last met. */
     static final Duration TWO_GROUPS_LIFE = Duration.ofMinutes(1);
 
-    /** Addresses that one alarm explains. The status has all of them. */
+    /** The number of addresses that one alarm explains. The discovery's status has all addresses. */
     static final int MAX_EXPLAINED = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(Reports.class);
@@ -32,28 +37,40 @@ public final class Reports {
     private final Instance instance;
     private final Listing listing;
     private final RolloutReadiness readiness;
-    private final Supplier<List<Alarm>> ofStore;
+    private final Supplier<List<Alarm>> storeAlarms;
     private volatile List<DiscoveryStatus.Wait> waits = List.of();
+
+    /** Whether the present wait is unexpected. With a list, the usual cause is a silent address. */
     private volatile boolean waitsForSilence;
+
+    /** The alarm that says why the instance has no group, or null if the instance does not wait. */
     private volatile @Nullable Alarm waiting;
+
+    /** The latest meeting with a second group, or null if there was none. */
     private volatile @Nullable Meeting meeting;
+
+    /** The alarm about several applications in this group, or null if there is no such alarm. */
     private volatile @Nullable Alarm mixed;
-    private Optional<Alarm> loggedOfList = Optional.empty();
+
+    /** The list's alarm after the previous look-up, kept so that the same alarm is not logged again. */
+    private Optional<Alarm> loggedListAlarm = Optional.empty();
 
     private record Meeting(Alarm alarm, long nanos) {}
 
-    public Reports(Instance instance, Listing listing, RolloutReadiness readiness, Supplier<List<Alarm>> ofStore) {
-        this.ofStore = ofStore;
+    public Reports(Instance instance, Listing listing, RolloutReadiness readiness, Supplier<List<Alarm>> storeAlarms) {
+        this.storeAlarms = storeAlarms;
         this.instance = instance;
         this.listing = listing;
         this.readiness = readiness;
     }
 
     /**
-     * The instance has no group.
+     * Reports that the instance has no group, and why.
      *
-     * @param own what the instance itself waits for, as a sentence; empty: nothing
-     * @param isExpected whether the wait is part of every start. Only the wait for a silent address after the settle time is not
+     * @param own a sentence about the instance's own reason to wait, or empty if it has none
+     * @param addresses the other instances for which it waits
+     * @param isExpected whether the wait is normal, and is logged as INFO. A wait that may need an operator, as for a
+     *     silent address after the settle time, is logged as a warning.
      */
     public void waits(String id, String own, List<DiscoveryStatus.Wait> addresses, boolean isExpected) {
         List<String> sentences = new ArrayList<>(List.of("has no group."));
@@ -87,16 +104,19 @@ public final class Reports {
         waitsForSilence = false;
     }
 
-    /** After each look-up. */
+    /** Logs the list's alarm if that alarm has changed. Called after each look-up. */
     public void lookedUp(String id) {
         Optional<Alarm> now = listing.alarm();
-        if (!now.equals(loggedOfList)) {
+        if (!now.equals(loggedListAlarm)) {
             now.ifPresent(alarm -> LOG.warn("{} {}", instance.logPrefix(id), alarm.message()));
         }
-        loggedOfList = now;
+        loggedListAlarm = now;
     }
 
-    /** Web and worker instances may share a group on purpose, so nobody is refused. Members without the tag do not count. */
+    /**
+     * Raises an alarm if the members are tagged with the names of different applications. No member is refused, because
+     * web and worker instances may share a group on purpose. Members without the tag are ignored.
+     */
     public void members(String id, List<Member> members) {
         List<String> names = members.stream()
                 .flatMap(member -> Stream.ofNullable(member.tags().get(Discovery.APPLICATION_TAG)))
@@ -118,7 +138,7 @@ public final class Reports {
         mixed = now;
     }
 
-    /** {@code outcome} says what becomes of the two groups. */
+    /** Reports that this instance has met a second group. {@code outcome} says what becomes of the two groups. */
     public void twoGroups(String id, String outcome) {
         Alarm now = new Alarm(
                 Alarm.Kind.TWO_GROUPS,
@@ -148,13 +168,13 @@ public final class Reports {
         Stream<Alarm> own = Stream.of(
                         listing.alarm(), Optional.ofNullable(waiting), twoGroups(), Optional.ofNullable(mixed))
                 .flatMap(Optional::stream);
-        return Stream.concat(ofStore.get().stream(), own).toList();
+        return Stream.concat(storeAlarms.get().stream(), own).toList();
     }
 
-    /** Why a request cannot be served. */
+    /** Returns the message for a request that is refused because the instance has no group. */
     public String whyNoGroup() {
         return listing.alarm()
-                .or(() -> ofStore.get().stream().findFirst())
+                .or(() -> storeAlarms.get().stream().findFirst())
                 .or(() -> Optional.ofNullable(waiting))
                 .map(alarm -> "this instance " + alarm.message())
                 .orElse("this instance does not have the state of a group yet");

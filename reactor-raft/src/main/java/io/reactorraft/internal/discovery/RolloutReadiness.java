@@ -8,23 +8,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a rollout may go on. An instance that is ready without the state lets the rollout stop those that have it, so "I cannot
- * ask" never counts as "there is nobody". Yet it cannot always wait for a group: old instances without a node stay until it is ready.
+ * Decides when this instance reports {@code readyToServe}, which lets a rolling update stop an old instance.
  *
- * <p><b>Threads.</b> The control queue; {@link #isReady} and {@link #caughtUp} on any thread.
+ * <p>If new instances were ready without the group's state, the rollout would stop all instances that have the state.
+ * So a failure to ask never counts as proof that no group runs. Yet an instance cannot always wait for a group. In the
+ * first rollout, the old instances have no node and prevent a bootstrap, and they stay until the new instances are
+ * ready.
+ *
+ * <p>So the instance becomes ready, and stays ready, in the first of these cases:
+ *
+ * <ul>
+ *   <li>It has caught up with a leader.
+ *   <li>Early readiness is on, and for several rounds each address knew no leader or refused the connection.
+ *   <li>It has seen no sign of a group for a long time, which is called its patience.
+ * </ul>
+ *
+ * <p>Both searches, and the watch of the list, report the result of their rounds here.
+ *
+ * <p><b>Threads.</b> The control queue. {@link #isReady} and {@link #caughtUp} may be called on any thread.
  */
 public final class RolloutReadiness {
 
-    /** An election must not pass for the absence of a leader. */
+    /**
+     * The least time without a leader before early readiness, so that an election is not mistaken for a missing group.
+     */
     static final Duration SHORTEST_WAIT = Duration.ofSeconds(5);
 
-    /** Eight minutes by default. Kubernetes gives a rollout up after ten. */
+    /**
+     * The default patience. It is eight minutes with the default settle time, and Kubernetes gives a rollout up after
+     * ten minutes.
+     */
     static final int PATIENCE_IN_SETTLE_TIMES = 12;
 
-    /** No more counts between two rounds: an instance has asked nobody while its look-ups failed, or while it stood still. */
+    /**
+     * The most time that is counted between two rounds. A longer break proves nothing, because the instance asked no
+     * other instance while its look-ups failed or its process was paused.
+     */
     private static final Duration MAX_BREAK = Duration.ofSeconds(10);
 
-    private static final int FEWEST_ROUNDS = 3;
+    /** One round is not enough: an old list may name this instance by a reused address, and lack every member. */
+    private static final int MIN_ROUNDS = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(RolloutReadiness.class);
 
@@ -32,11 +55,22 @@ public final class RolloutReadiness {
     private final Listing listing;
     private final boolean mayBeEarly;
     private final Duration patience;
+
+    /** The rounds without any sign of a group, including inconclusive rounds. They count towards the patience. */
     private final Streak withoutSignOfGroup = new Streak();
+
+    /** The rounds that clearly showed that there is no leader. They count towards early readiness. */
     private final Streak withoutDoubt = new Streak();
+
     private String reason = "";
+
+    /** Whether a member with a leader has asked this instance, and no round has taken that into account yet. */
     private boolean wasCalled;
+
+    /** Whether this instance has ever caught up with a leader. */
     private volatile boolean hasCaughtUp;
+
+    /** Whether early readiness or the end of the patience has made this instance ready. Never reset. */
     private volatile boolean goesOnWithoutState;
 
     public RolloutReadiness(Instance instance, Listing listing) {
@@ -49,15 +83,18 @@ public final class RolloutReadiness {
                 Objects.requireNonNullElse(config.patience(), settings.settle().multipliedBy(PATIENCE_IN_SETTLE_TIMES));
     }
 
-    /** A round has found no leader. A list that lacks this instance may lack the members, too. */
+    /** Records a round that found no leader, and judges how much that round proves. */
     public void noLeader(boolean isListed, List<Answer> answers) {
         if (answers.stream().anyMatch(Answer::refusesHandshake)) {
+            // A node runs there, perhaps with the state. A rollout with a wrong cluster id or wrong TLS settings must
+            // stay stuck, even beyond the patience.
             signOfGroup();
             reason = "It is not ready while a handshake is refused, so that no rollout loses the state.";
         } else if (wasCalled) {
             signOfGroup();
             reason = "It is not ready while a group with a leader calls it, so that no rollout loses the state.";
         } else if (!mayBeEarly || !isListed || answers.stream().anyMatch(Answer::isUnknown)) {
+            // A list that lacks this instance may lack the members too, and a silent address may be a member.
             cannotTell();
         } else {
             reason = "";
@@ -66,7 +103,7 @@ public final class RolloutReadiness {
         }
     }
 
-    /** A round has not shown whether there is a leader. */
+    /** Records a round that did not show whether there is a leader. Such a round counts only towards the patience. */
     public void cannotTell() {
         reason = "It cannot rule out that a group runs, so it is not ready until it has the state, or its patience of "
                 + patience.toSeconds() + " s is over.";
@@ -89,12 +126,17 @@ public final class RolloutReadiness {
         }
     }
 
-    /** A member that has a leader has asked this instance. */
+    /**
+     * Records that a member with a leader has asked this instance. So a group runs, even if the list does not show it.
+     */
     public void calledByGroup() {
         wasCalled = true;
     }
 
-    /** Somebody knows a leader, or has a node that this instance cannot talk to. All waits begin anew. */
+    /**
+     * Records a sign that a group exists: an instance knows a leader, or runs a node to which this instance cannot
+     * talk. Both the wait for early readiness and the patience begin again.
+     */
     public void signOfGroup() {
         wasCalled = false;
         withoutDoubt.end();
@@ -110,16 +152,20 @@ public final class RolloutReadiness {
                 || (hasCaughtUp && (isListKnown() || instance.settings().isStandalone()));
     }
 
+    /**
+     * Returns whether a list has named this instance, or has had the whole settle time to do so. Readiness waits for
+     * that, so that {@link Listing} can recognise a list that names only ready instances.
+     */
     private boolean isListKnown() {
         return listing.wasListed() || listing.wasOverdue();
     }
 
-    /** Why the instance stays unready, as a sentence; empty: nothing holds it up. */
+    /** Returns a sentence that says why the instance stays unready, or an empty string if nothing holds it up. */
     String reason() {
         return isReady() ? "" : reason;
     }
 
-    /** Rounds in a row. */
+    /** Counts consecutive rounds of one kind, and the time that they span. */
     private final class Streak {
         private long rounds;
         private long lastNanos;
@@ -137,7 +183,7 @@ public final class RolloutReadiness {
         }
 
         boolean hasLasted(Duration time) {
-            return rounds >= FEWEST_ROUNDS && length.compareTo(time) >= 0;
+            return rounds >= MIN_ROUNDS && length.compareTo(time) >= 0;
         }
     }
 }

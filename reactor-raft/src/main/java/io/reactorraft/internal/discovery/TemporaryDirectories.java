@@ -29,16 +29,20 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Keeps the files of an instance below one directory:
+ * The {@link Workspace} on a real file system. It gives each membership a new temporary directory, and keeps all files
+ * of an instance below one parent directory:
  *
  * <pre>
  *   reactor-raft-PROCESS-ID/owner        locked while the membership lasts
- *   reactor-raft-PROCESS-ID/data/        log and snapshots
- *   reactor-raft-saved-ID-….zip          a saved state, which stays
+ *   reactor-raft-PROCESS-ID/data/        the log and the snapshots
+ *   reactor-raft-saved-ID-….zip          a saved state, which is not removed
  * </pre>
  *
- * <p>A process that is killed leaves its directory behind, and a container that restarts would fill its volume. So each new membership
- * removes the directories whose lock is free.
+ * <p>PROCESS is the pid with the start time of the process, and ID is the id of the membership.
+ *
+ * <p>A killed process leaves its directory behind, so a container that keeps restarting would fill its volume. The
+ * operating system frees the lock of a dead process. So each new membership removes those directories of the same user
+ * whose lock is free.
  *
  * <p><b>Threads.</b> Any. The work is done on {@link RaftSchedulers#blocking}.
  */
@@ -52,12 +56,15 @@ public final class TemporaryDirectories implements Workspace {
 
     private final Path parent;
     private final String ownPrefix;
+
+    /** The open channel that holds the lock of each owner file, by the id of the membership. */
     private final Map<String, FileChannel> locks = new ConcurrentHashMap<>();
 
-    /** {@code parent} is made if it is missing; null: {@code java.io.tmpdir}. */
+    /** Creates no file yet. A missing {@code parent} is created on first use, and null means {@code java.io.tmpdir}. */
     public TemporaryDirectories(@Nullable Path parent) {
         this.parent = (parent == null ? Path.of(System.getProperty("java.io.tmpdir")) : parent).toAbsolutePath();
-        ProcessHandle process = ProcessHandle.current(); // a restarted container has the same pid
+        // The name includes the start time, because a restarted container has the same pid.
+        ProcessHandle process = ProcessHandle.current();
         long started = process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
         this.ownPrefix = PREFIX + process.pid() + "." + started + "-";
     }
@@ -88,17 +95,22 @@ public final class TemporaryDirectories implements Workspace {
         } else {
             Files.createDirectory(directory);
         }
-        removeLeftovers(Files.getOwner(directory)); // before the first byte: they may fill the disk
+        // Leftovers may have filled the disk, so they are removed before the first byte is written.
+        removeLeftovers(Files.getOwner(directory));
         FileChannel owner =
                 FileChannel.open(directory.resolve(OWNER), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         locks.put(id, owner);
         owner.lock();
-        owner.write(ByteBuffer.wrap(new byte[] {'\n'})); // an empty file may not be locked yet
+        // This byte tells other processes that the lock has been taken.
+        owner.write(ByteBuffer.wrap(new byte[] {'\n'}));
 
         return Files.createDirectory(directory.resolve("data"));
     }
 
-    /** Closing any channel to a file gives up the process's lock on it, so the directories of this process are not looked at. */
+    /**
+     * Removes the directories of killed processes. The directories of this process are not even checked, because
+     * closing any channel to a file releases the process's lock on that file.
+     */
     private void removeLeftovers(UserPrincipal user) {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path each : all) {
@@ -119,6 +131,7 @@ public final class TemporaryDirectories implements Workspace {
                 return;
             }
             try (FileChannel owner = FileChannel.open(directory.resolve(OWNER), StandardOpenOption.WRITE)) {
+                // An empty file may belong to a living process that is just about to lock it.
                 if (owner.size() == 0 || owner.tryLock() == null) {
                     return;
                 }

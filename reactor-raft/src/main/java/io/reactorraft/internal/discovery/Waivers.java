@@ -12,14 +12,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listed addresses that an operator has said not to wait for. Instances without a leader pass them on with every question and every answer,
- * since the operator cannot know which instance will bootstrap the group.
+ * Keeps the listed addresses for which an operator has said not to wait, by {@code SelfManagedGroup.bootstrapWithout}.
+ *
+ * <p>A bootstrap needs the agreement of every listed address, so a dead machine that stays listed would prevent it for
+ * ever. A waiver is the operator's word that no member runs there. {@code ListSearch} then ignores the silence of that
+ * address, and {@code ListWatch} treats the address as unlisted.
+ *
+ * <p>Instances without a leader pass the waivers on with every question and every answer, because the operator cannot
+ * know which instance will bootstrap the group. A waiver ends when there is a leader, when the address leaves the list,
+ * or when its time is over.
  *
  * <p><b>Threads.</b> The control queue.
  */
 public final class Waivers {
 
-    /** Beyond the settle time. A later instance may get the same address, so no waiver lasts. */
+    /**
+     * The time for which a waiver lasts beyond the settle time. It must expire, because a later instance may get the
+     * same address.
+     */
     static final Duration LIFE = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(Waivers.class);
@@ -27,7 +37,9 @@ public final class Waivers {
     private final Instance instance;
     private final Listing listing;
     private final long lifeNanos;
-    private final SortedMap<String, Long> endNanos = new TreeMap<>(); // only listed addresses, which bounds it
+
+    /** The time at which each waiver expires, by address. Only listed addresses are kept, which bounds the map. */
+    private final SortedMap<String, Long> endNanos = new TreeMap<>();
 
     public Waivers(Instance instance, Listing listing) {
         this.instance = instance;
@@ -36,9 +48,9 @@ public final class Waivers {
     }
 
     /**
-     * Takes the operator's word.
+     * Adds a waiver for the address that an operator has typed, either as {@code host:port} or as the host alone.
      *
-     * @throws RaftException.Rejected unless it names one other listed address
+     * @throws RaftException.Rejected unless the text names exactly one listed address of another instance
      */
     public void add(String typed) {
         String wanted = typed.strip();
@@ -57,7 +69,7 @@ public final class Waivers {
         return address.substring(0, address.lastIndexOf(':')).equals(host);
     }
 
-    /** Takes over what another instance was told. */
+    /** Adopts the waivers in another instance's note. A waiver that is already known is not extended. */
     public void hear(SearchNote note) {
         for (WaivedAddress each : note.getWaivedList()) {
             if (!endNanos.containsKey(each.getAddress())
@@ -76,8 +88,11 @@ public final class Waivers {
         }
     }
 
-    /** What to pass on. The last seconds are kept back, or the time of travel would renew a waiver for ever. */
-    public List<WaivedAddress> told() {
+    /**
+     * Returns the waivers to pass on, each with a few seconds less than it has left. Otherwise every hop would add its
+     * travel time, and the instances could keep a waiver alive for ever.
+     */
+    public List<WaivedAddress> toPassOn() {
         forgetOld();
         long soon = instance.nanoTime() + 2 * Questions.TIMEOUT.toNanos();
         return endNanos.entrySet().stream()
@@ -94,14 +109,17 @@ public final class Waivers {
         return endNanos.containsKey(address);
     }
 
-    /** Whether the answer is left out of a round: a waiver covers silence, and an instance that never settles. It covers no group. */
+    /**
+     * Returns whether a waiver takes this answer out of a round. A waiver excuses silence, and an instance that never
+     * finishes settling or stopping. It never excuses an instance that searches, joins or has a group.
+     */
     public boolean excuses(Answer answer) {
         boolean saysNothing =
                 answer.note() == null || answer.is(SearchNote.Phase.NOT_YET) || answer.is(SearchNote.Phase.ENDS);
         return saysNothing && covers(answer.address());
     }
 
-    /** There is a leader. */
+    /** Ends all waivers. Called when the group has a leader. */
     public void clear() {
         endNanos.clear();
     }

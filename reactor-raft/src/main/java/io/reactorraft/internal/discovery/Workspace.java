@@ -6,10 +6,16 @@ import java.util.SortedMap;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The files of an instance. No method blocks its caller. */
+/**
+ * The place for the files of an instance: a data directory for each membership, and states that are saved before
+ * another group's state replaces them. {@link TemporaryDirectories} is the real implementation. The interface lets
+ * standalone nodes and simulations run without a file system.
+ *
+ * <p><b>Threads.</b> Any. No method blocks its caller.
+ */
 public interface Workspace {
 
-    /** For stores that keep no files. It cannot save a state. */
+    /** The workspace of a node whose log and snapshots need no files. It creates nothing, and cannot save a state. */
     Workspace NONE = new Workspace() {
         @Override
         public Mono<Path> create(String id) {
@@ -30,13 +36,14 @@ public interface Workspace {
     /** Makes the empty data directory of a membership. */
     Mono<Path> create(String id);
 
-    /** Removes that directory, whose stores are closed. */
+    /** Removes the directory of a membership. Its log and its snapshot store should be closed first. */
     Mono<Void> remove(String id);
 
     /**
      * Saves a state where it outlasts the process, and emits the name of the file.
      *
-     * @param states by the name of each part; the application's own has the empty name
+     * @param states the content of each state machine, by the name of its part. The application's own state machine has
+     *     the empty name.
      */
     Mono<String> save(String id, SortedMap<String, Flux<ByteBuffer>> states);
 }

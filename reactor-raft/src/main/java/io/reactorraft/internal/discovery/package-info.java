@@ -1,15 +1,52 @@
 /**
- * A node with a {@code Discovery}: it finds or bootstraps its group, and outlives its memberships.
+ * Discovery lets instances without fixed ids or volumes form exactly one group, and form a new group when that group is
+ * lost. The difficulty is that an empty instance cannot tell "there is no group" from "I cannot reach the group".
+ * Either a list of all running instances or a record in a shared store decides that question. This package has the
+ * classes that the node and both searches share.
  *
  * <pre>
- *   SelfManagedNode ─▶ Memberships ─▶ MembershipRun, one after another ─┬─▶ ListSearch ─▶ BootstrapRule ─▶ FirstSnapshot
- *                                                             └─▶ an ordinary LocalNode, and a ListWatch beside it
+ *   discovery.node     SelfManagedNode ─▶ Memberships ─▶ MembershipRun ─▶ an ordinary LocalNode
+ *                                                             │ has one GroupSource
+ *                            ┌────────────────────────────────┴───┐
+ *                            ▼                                    ▼
+ *                      discovery.list                       discovery.record
+ *     the source       ListSource                           RecordSource
+ *     without a group  ListSearch ─▶ BootstrapRule          RecordSearch ─▶ Takeover
+ *     as a member      ListWatch                            RecordWatch
+ *                            │                                    │
+ *                            ▼                                    ▼
+ *   discovery          GroupSource, Decision, Departure     the contract of a source
+ *                      Questions, Answer                    asking other instances
+ *                      FirstSnapshot, Inheritance           beginning a group
+ *                      Instance, InstanceState              kept across memberships
  * </pre>
  *
- * <p><b>Threads.</b> The API is called on any thread. All decisions and all answers to other instances happen on one serial queue, {@code
- * Instance.control}. The apply thread and the signal thread are the same for all memberships.
+ * <p>Imports point downwards only, and the two searches do not know each other. These words are used in all four
+ * packages:
  *
- * <p><b>Shows.</b> {@code SelfManagedNode} and what it is made of, to the builder and to simulations.
+ * <ul>
+ *   <li>An <i>instance</i> is one running process of the application.
+ *   <li>A <i>membership</i> is one stay of an instance in a group, with a new id, directory and transport. Its
+ *       <i>member</i> is an ordinary {@code LocalNode}.
+ *   <li>The <i>search</i> runs until the instance joins or begins a group. The <i>watch</i> then runs until the member
+ *       must give that group up. Both work in repeated <i>rounds</i>.
+ *   <li>A <i>note</i> is an instance's description of itself. Its <i>rank</i> says who should begin the next group.
+ *   <li>The <i>founder</i> bootstraps a group, and the <i>origin</i> is the group's identity. Of two groups, the
+ *       <i>younger</i> group has the higher first term.
+ *   <li>A <i>survivor</i> is an instance whose state machines still hold the state of an earlier group.
+ *   <li>The <i>settle time</i> is the wait before an instance agrees to a bootstrap by a list.
+ * </ul>
+ *
+ * <p>Read {@code GroupSource} first, then {@code MembershipRun}, one of the searches, {@code FirstSnapshot} and
+ * {@code RolloutReadiness}. The algorithms are in {@code server/docs/internals/discovery.md} and {@code store.md}.
+ *
+ * <p><b>Threads.</b> The API is called on any thread. All decisions and all answers to other instances run on one
+ * serial queue, the <i>control queue</i> ({@code Instance.control}). All memberships share the apply thread and the
+ * signal thread.
+ *
+ * <p><b>Shows.</b> The builder and the simulations make a {@code SelfManagedNode} from {@code InstanceSettings},
+ * {@code InstanceServices} and a {@code Workspace}, such as {@code TemporaryDirectories}. The other types are public
+ * for the three subpackages.
  */
 @NullMarked
 package io.reactorraft.internal.discovery;

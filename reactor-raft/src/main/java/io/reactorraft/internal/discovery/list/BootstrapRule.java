@@ -9,59 +9,71 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Decides whether this instance may bootstrap a group. If the list names every running instance, no two groups ever run at once:
+ * Decides whether this instance may bootstrap a group. If the list names every running instance, these rules ensure
+ * that two groups never run at once:
  *
  * <ol>
- *   <li>An instance says "I search" only once it has been without a group for the settle time. By then every list names it.
- *   <li>It bootstraps only if the list names it, all others say "I search" soon after the look-up, and it ranks best.
- *   <li>A question from a better instance ends its own round, for that instance may bootstrap because of the answer.
+ *   <li>An instance answers "I search" only after it has been without a group for the settle time. By then every list
+ *       names it. Otherwise two instances with old lists could each take themselves for the only instance.
+ *   <li>An instance bootstraps only if the list names it, all other instances answer "I search" soon after the look-up,
+ *       and it has the best rank.
+ *   <li>A question from a searching instance with a better rank cancels this instance's current round.
  * </ol>
  *
- * <p>Each check is needed: see {@code discovery.md}. One object serves one membership.
+ * <p>Each membership has its own object, which {@link ListSearch} consults in each round. The class does no I/O and
+ * reads no clock. See also {@code server/docs/internals/discovery.md}.
  *
  * <p><b>Threads.</b> The control queue, so that no answer is given between the last check and the decision.
+ * {@link #hasSettled} may be called on any thread.
  */
 final class BootstrapRule {
 
-    /** The better instance is the greater one. */
+    /**
+     * Orders ranks so that the better founder is greater. An instance that is not barred wins first. Then the newest
+     * state wins, so that the fewest writes are lost. The lowest id breaks a tie.
+     */
     static final Comparator<SearchRank> BY_MERIT = Comparator.comparing((SearchRank rank) -> !rank.getBarred())
             .thenComparingLong(SearchRank::getFirstTerm)
             .thenComparingLong(SearchRank::getIndex)
             .thenComparing(SearchRank::getId, Comparator.reverseOrder());
 
     private final long settledNanos;
-    private final long longestRoundNanos;
-    private long roundNanos;
+    private final long maxRoundNanos;
+    private long roundStartNanos;
+
+    /** Whether this instance was searching when the round began, and no better instance has asked it since. */
     private boolean isRoundValid;
 
-    /** {@code settledNanos}: when the settle time is over. */
+    /** Makes the rule for a membership whose settle time ends at {@code settledNanos}. */
     BootstrapRule(long settledNanos, Duration settle) {
         this.settledNanos = settledNanos;
-        this.longestRoundNanos = Math.min(Listing.MAX_ROUND.toNanos(), settle.toNanos());
+        this.maxRoundNanos = Math.min(Listing.MAX_ROUND.toNanos(), settle.toNanos());
     }
 
     boolean hasSettled(long nowNanos) {
         return nowNanos - settledNanos >= 0;
     }
 
-    /** Called before the list is looked up. */
+    /** Begins a round. Must be called before the look-up, so that the time of the look-up counts towards the round. */
     void beginRound(SearchNote own, long nowNanos) {
-        roundNanos = nowNanos;
+        roundStartNanos = nowNanos;
         isRoundValid = own.getPhase() == SearchNote.Phase.SEARCHES;
     }
 
-    /** Called before the question is answered. */
+    /** Records another instance's question, before this instance answers it. */
     void asked(SearchNote own, SearchNote asker) {
+        // The better instance may bootstrap because of this answer. If the round went on, this instance could bootstrap
+        // too, because of answers that it received earlier.
         if (asker.getPhase() == SearchNote.Phase.SEARCHES && isBetter(asker, own)) {
             isRoundValid = false;
         }
     }
 
     /**
-     * Whether the round allows a bootstrap.
+     * Returns whether the current round allows this instance to bootstrap a group.
      *
      * @param isListed whether the list of this round names this instance
-     * @param answers one for each other address of that list
+     * @param answers the answers of all other addresses in the round, except those that a waiver excuses
      */
     boolean allows(SearchNote own, boolean isListed, List<Answer> answers, long nowNanos) {
         if (!isRoundValid
@@ -73,15 +85,22 @@ final class BootstrapRule {
         if (isLate(nowNanos)) {
             return false;
         }
+        // A majority is not enough, because a single silent instance may have a group.
         return answers.stream().allMatch(answer -> agrees(answer, own));
     }
 
-    /** Whether the round has taken so long that its list may lack an instance which has settled since. */
+    /**
+     * Returns whether the round has taken too long, as after a pause of the process. The round's list may then lack an
+     * instance that has settled and bootstrapped a group in the meantime.
+     */
     boolean isLate(long nowNanos) {
-        return nowNanos - roundNanos > longestRoundNanos;
+        return nowNanos - roundStartNanos > maxRoundNanos;
     }
 
-    /** Silence is no agreement, and neither is a refused connection: a network policy may cause it. */
+    /**
+     * Returns whether the other instance searches too, and has no better rank. Silence is no agreement. Neither is a
+     * refused connection, because a network policy may refuse connections to a running member.
+     */
     static boolean agrees(Answer answer, SearchNote own) {
         SearchNote note = answer.note();
         return note != null && note.getPhase() == SearchNote.Phase.SEARCHES && !isBetter(note, own);

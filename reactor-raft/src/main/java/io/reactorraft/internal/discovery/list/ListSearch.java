@@ -21,15 +21,21 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * The rounds of an instance without a group: look the list up, ask every address, and then join a group, bootstrap one, or wait.
+ * Searches for a group by the list of instances. Each round looks the list up and asks every address. The instance then
+ * joins the youngest group if that group has a leader, or bootstraps a group if {@link BootstrapRule} allows it.
+ * Otherwise it tells the operator what it waits for, and tries again.
+ *
+ * <p>Each round also informs {@code RolloutReadiness} and {@code GroupGap}. {@link ListSource} makes one search for
+ * each membership, and {@link ListWatch} takes over once the member runs.
  *
  * <p><b>Threads.</b> The control queue.
  */
 public final class ListSearch {
 
+    /** The pause between two rounds. */
     public static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** Members that have called, and are asked in the next round. One is enough to join their group. */
+    /** The number of calling members that are remembered. One member is enough to join its group. */
     private static final int MAX_CALLERS = 3;
 
     private final Instance instance;
@@ -37,10 +43,13 @@ public final class ListSearch {
     private final String id;
     private final BootstrapRule rule;
     private final Supplier<SearchNote> own;
+
+    /** The addresses of members that have asked this instance. The next round asks them in return. */
     private final Set<String> callers = new TreeSet<>();
+
     private boolean hasDecided;
 
-    /** {@code own} is what this instance says of itself at the moment. */
+    /** Starts nothing yet. {@code own} supplies the note that describes this instance at the moment of the call. */
     ListSearch(
             Instance instance, InstanceState instanceState, String id, BootstrapRule rule, Supplier<SearchNote> own) {
         this.instance = instance;
@@ -50,7 +59,10 @@ public final class ListSearch {
         this.own = own;
     }
 
-    /** True from the very task that decides, so that no later answer says "I search". */
+    /**
+     * Returns whether the search has decided. This becomes true in the deciding task, so no later answer says "I
+     * search".
+     */
     boolean hasDecided() {
         return hasDecided;
     }
@@ -68,7 +80,10 @@ public final class ListSearch {
                         .mapNotNull(answers -> decide(listing.namesThisInstance(list), answers)));
     }
 
-    /** An old list may lack every member. So members that have called are asked, too, and their answers count if they have a group. */
+    /**
+     * Asks the listed addresses, and also the members that have called, because an old list may lack every member. The
+     * answer of an unlisted address counts only if it names a group.
+     */
     private Mono<List<Answer>> ask(Questions questions, List<String> listed) {
         List<String> all =
                 Stream.concat(listed.stream(), callers.stream()).distinct().toList();
@@ -80,7 +95,7 @@ public final class ListSearch {
                         .toList());
     }
 
-    /** Another instance has asked this one. */
+    /** Records another instance's question, which may reveal a group that the list does not show. */
     void askedBy(SearchNote asker) {
         if (asker.getHasLeader()) {
             instanceState.readiness().calledByGroup();
@@ -90,10 +105,12 @@ public final class ListSearch {
         }
     }
 
+    /** Returns the decision that follows from the answers of one round, or null if the instance must wait. */
     private @Nullable Decision decide(boolean isListed, List<Answer> all) {
         all.stream().flatMap(each -> Stream.ofNullable(each.note())).forEach(instanceState.waivers()::hear);
         SearchNote self = own.get();
         if (self.getPhase() == SearchNote.Phase.ENDS) {
+            // An instance that is about to stop neither joins nor bootstraps a group.
             return null;
         }
         instanceState.gap().round(isListed, all, instance.nanoTime());
@@ -120,7 +137,7 @@ public final class ListSearch {
         return decision;
     }
 
-    /** Null while the group has no leader: nobody could let this instance in. */
+    /** Returns the decision to join, or null while no member knows a leader. Only a leader can add this instance. */
     private static @Nullable Decision join(GroupOrigin group, List<Answer> answers) {
         List<String> seeds = answers.stream()
                 .filter(each -> each.hasLeader() && group.equals(each.group()))
@@ -129,14 +146,19 @@ public final class ListSearch {
         return seeds.isEmpty() ? null : new Decision.Join(group, seeds);
     }
 
+    /**
+     * Reports the addresses that prevent a bootstrap. While this instance still settles, other instances that settle or
+     * search do not hold it up, and are left out.
+     */
     private void report(SearchNote self, List<Answer> answers) {
         boolean hasSettled = self.getPhase() == SearchNote.Phase.SEARCHES;
         List<DiscoveryStatus.Wait> waits = answers.stream()
                 .filter(each -> !BootstrapRule.agrees(each, self))
                 .filter(each ->
                         hasSettled || !(each.is(SearchNote.Phase.NOT_YET) || each.is(SearchNote.Phase.SEARCHES)))
+                // Silent addresses come first: they may need an operator, and the alarm explains only a few addresses.
                 .sorted(Comparator.comparing(
-                        each -> each.note() != null)) // silence needs an operator, so it comes first
+                        each -> each.note() != null))
                 .map(each -> new DiscoveryStatus.Wait(each.address(), each.address() + " " + reason(each)))
                 .toList();
         boolean isExpected = !hasSettled || answers.stream().allMatch(each -> each.note() != null);

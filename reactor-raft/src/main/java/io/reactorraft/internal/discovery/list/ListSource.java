@@ -12,7 +12,14 @@ import java.util.List;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
-/** Finds the group by a list of all running instances. */
+/**
+ * The {@link GroupSource} for a discovery that lists all running instances, such as DNS. It connects one membership to
+ * the three steps of that discovery: waiting until the list shows the instance's own address, finding a group with
+ * {@link ListSearch}, and watching that group with {@link ListWatch}. It also passes incoming questions to the
+ * {@link BootstrapRule}, the search and the waivers.
+ *
+ * <p><b>Threads.</b> The control queue. {@link #hasSettled} may be called on any thread.
+ */
 public final class ListSource implements GroupSource {
 
     private final Instance instance;
@@ -22,7 +29,7 @@ public final class ListSource implements GroupSource {
     private final BootstrapRule rule;
     private final ListSearch search;
 
-    /** {@code settledNanos}: when the settle time is over. */
+    /** Makes the source for a membership whose settle time ends at {@code settledNanos}. */
     public ListSource(
             Instance instance, InstanceState instanceState, String id, Supplier<SearchNote> own, long settledNanos) {
         this.instance = instance;
@@ -51,7 +58,10 @@ public final class ListSource implements GroupSource {
         return address.switchIfEmpty(instance.untilEmitted(lookedUp, ListSearch.PAUSE));
     }
 
-    /** The rank may change until the list has settled. */
+    /**
+     * Returns whether both the list and this membership have settled. Until the list has settled, the instance may
+     * still become barred, which changes the rank on which other instances would rely.
+     */
     @Override
     public boolean hasSettled() {
         return instanceState.listing().hasSettled() && rule.hasSettled(instance.nanoTime());

@@ -20,21 +20,31 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * The rounds of a member: it tells its node who is listed, asks strangers, and finds out when the group is to be given up. To the other
- * members that looks like a crash, so it is always safe.
+ * Keeps polling the list while this instance is a member, and decides when the member must give its group up.
+ *
+ * <p>Raft alone cannot tell a dead voter from a slow voter, and never notices a second group. So each round tells the
+ * member's node which addresses are listed, and asks the listed instances that are not known to be members. The watch
+ * emits a {@link Departure} if a majority of the voters is gone, if it meets a younger group, or if a joining member
+ * finds no leader. To the other members a departure looks like a crash, so it is always safe.
  *
  * <p><b>Threads.</b> The control queue.
  */
 final class ListWatch {
 
-    /** A member that follows a leader asks in every so many rounds. In a rollout, all members would else call all newcomers each second. */
+    /**
+     * A follower with a leader asks only once in this many rounds. Otherwise all members would call all new instances
+     * each second during a rollout.
+     */
     static final int FOLLOWER_ROUNDS = 5;
 
     private final Instance instance;
     private final InstanceState instanceState;
     private final LocalNode<?, ?> member;
     private final Supplier<SearchNote> own;
-    private long ledNanos;
+
+    /** The time at which the member last knew a leader, or at which the watch began. */
+    private long leaderSeenNanos;
+
     private long rounds;
 
     ListWatch(Instance instance, InstanceState instanceState, LocalNode<?, ?> member, Supplier<SearchNote> own) {
@@ -42,10 +52,10 @@ final class ListWatch {
         this.instanceState = instanceState;
         this.member = member;
         this.own = own;
-        this.ledNanos = instance.nanoTime();
+        this.leaderSeenNanos = instance.nanoTime();
     }
 
-    /** Emits once the group is to be given up. */
+    /** Emits when the member must give its group up. The member's own state is checked even if a look-up fails. */
     Mono<Departure> run(Questions questions) {
         return instance.pause(ListSearch.PAUSE)
                 .then(Mono.defer(() -> round(questions)))
@@ -58,13 +68,17 @@ final class ListWatch {
                 .listing()
                 .lookUp()
                 .doOnTerminate(() -> instanceState.reports().lookedUp(member.id()))
-                .doOnNext(this::tell)
+                .doOnNext(this::passListToMember)
                 .flatMap(list -> questions.ask(toAsk(list), own.get()))
-                .mapNotNull(this::hear);
+                .mapNotNull(this::processAnswers);
     }
 
-    /** A list that lacks this running instance is old or broken, and says nothing of other members. */
-    private void tell(List<String> list) {
+    /**
+     * Passes the list to the member's node, which takes a member for gone if that member is both unlisted and silent. A
+     * waived address counts as unlisted.
+     */
+    private void passListToMember(List<String> list) {
+        // A list that lacks this running instance is old or broken, and proves nothing about other members.
         if (instanceState.listing().namesThisInstance(list)) {
             member.groupMembers()
                     .listed(list.stream()
@@ -73,6 +87,10 @@ final class ListWatch {
         }
     }
 
+    /**
+     * Returns the addresses to ask in this round. A member without a leader asks all addresses, and a follower asks
+     * those of non-members. A leader also asks silent members, whose address may belong to another instance by now.
+     */
     private List<String> toAsk(List<String> list) {
         RaftStatus status = member.status();
         List<String> others = instanceState.listing().others(list);
@@ -91,10 +109,12 @@ final class ListWatch {
                 .toList();
     }
 
-    private @Nullable Departure hear(List<Answer> answers) {
+    /** Processes the answers, and returns a departure if they show a younger group. Returns null otherwise. */
+    private @Nullable Departure processAnswers(List<Answer> answers) {
         for (Answer answer : answers) {
             SearchNote note = answer.note();
             if (note != null) {
+                // Another id at a member's address is a sign that the member is gone, although its address is listed.
                 member.groupMembers()
                         .answeredAt(answer.address(), note.getRank().getId());
                 if (!hasLeader()) {
@@ -103,6 +123,7 @@ final class ListWatch {
             }
         }
         if (!hasState()) {
+            // Before its first snapshot, the member has no origin to compare with that of another group.
             return null;
         }
         GroupOrigin group = Origins.of(member.applier().view().roster());
@@ -113,7 +134,8 @@ final class ListWatch {
         if (other == null) {
             return null;
         }
-        // The younger group has the higher terms and fencing tokens, so protected resources refuse the older one.
+        // The older group yields. The younger group has the higher terms and fencing tokens, so protected resources
+        // refuse the older group.
         if (Origins.BY_YOUTH.compare(other, group) > 0) {
             return new Departure("yields to the younger group that " + other.getFounder() + " bootstrapped", other);
         }
@@ -125,24 +147,26 @@ final class ListWatch {
         return null;
     }
 
+    /** Returns a departure if the member has no leader and should stop waiting for a leader. Returns null otherwise. */
     private @Nullable Departure check() {
         long now = instance.nanoTime();
         if (hasLeader()) {
-            ledNanos = now;
+            leaderSeenNanos = now;
             instanceState.waivers().clear();
             instanceState.readiness().signOfGroup();
             instanceState.reports().members(member.id(), member.membership().members());
             return null;
         }
         if (!hasState()) {
-            return now - ledNanos < GroupSource.JOIN_TIMEOUT.toNanos()
+            return now - leaderSeenNanos < GroupSource.JOIN_TIMEOUT.toNanos()
                     ? null
                     : new Departure(
                             "has heard from no leader for " + GroupSource.JOIN_TIMEOUT.toSeconds()
                                     + " s while it joined",
                             null);
         }
-        instanceState.readiness().cannotTell(); // it may be cut off with a part of the state
+        // The member may be cut off from a running group, and have only a part of the state.
+        instanceState.readiness().cannotTell();
         return member.groupMembers().hasLostItsMajority()
                 ? new Departure("gives its group up, because a majority of the voters is gone", null)
                 : null;

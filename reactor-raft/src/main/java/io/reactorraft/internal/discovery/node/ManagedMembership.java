@@ -10,7 +10,13 @@ import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Shows the members of whichever group the node is in, and refuses to change them: the leader does that. Any thread. */
+/**
+ * The {@link Membership} API of a {@link SelfManagedNode}. It shows the members of the node's current group, and no
+ * members during a search. It refuses every change, because the leader of a self-managed group adds, promotes and
+ * removes members by itself as instances start and stop.
+ *
+ * <p><b>Threads.</b> Any.
+ */
 final class ManagedMembership<C, R> implements Membership {
 
     private final Memberships<C, R> memberships;
@@ -21,7 +27,7 @@ final class ManagedMembership<C, R> implements Membership {
 
     @Override
     public List<Member> members() {
-        LocalNode<C, R> member = memberships.tenure().member();
+        LocalNode<C, R> member = memberships.current().member();
         return member == null ? List.of() : member.membership().members();
     }
 
@@ -35,13 +41,13 @@ final class ManagedMembership<C, R> implements Membership {
 
     @Override
     public String dataId(String id) {
-        LocalNode<C, R> member = memberships.tenure().member();
+        LocalNode<C, R> member = memberships.current().member();
         return member == null ? "" : member.membership().dataId(id);
     }
 
     @Override
     public String historyId() {
-        LocalNode<C, R> member = memberships.tenure().member();
+        LocalNode<C, R> member = memberships.current().member();
         return member == null ? "" : member.membership().historyId();
     }
 

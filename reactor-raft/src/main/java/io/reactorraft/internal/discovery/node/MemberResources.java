@@ -15,8 +15,12 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * The data directory, the log and the port of one membership. None of them is ever used again, or an old majority could return beside a
- * later group.
+ * Opens and closes the temporary directory, the log, the snapshot store and the transport of one {@link MembershipRun}.
+ * The member's node cannot own them, because the search needs the transport, and a bootstrap needs the log, before that
+ * node exists.
+ *
+ * <p>No later membership reuses any of them. Otherwise the members of an old group could come back, and form a majority
+ * beside a later group.
  *
  * <p><b>Threads.</b> The control queue.
  */
@@ -28,7 +32,10 @@ final class MemberResources {
     private final String id;
     private final String address;
     private final NodeServices services;
+
+    /** Creates the directory once. The result is cached, so that closing can wait for a creation that is under way. */
     private final Mono<Path> created;
+
     private final Mono<Void> closed = Mono.defer(this::closeOnce).cache();
     private volatile @Nullable Path directory;
     private volatile io.reactorraft.proto.@Nullable Member self;
@@ -41,7 +48,10 @@ final class MemberResources {
         this.created = instance.services().workspace().create(id).cache();
     }
 
-    /** Completes on the control queue. The member's node opens all of it a second time, as groups do that share their stores. */
+    /**
+     * Opens all resources, and completes on the control queue. The member's node later opens the same objects a second
+     * time, as do groups that share a log and a transport.
+     */
     Mono<Void> open(ByteString bootId) {
         services.log().measure(services.metrics());
         services.transport().measure(services.metrics());
@@ -70,17 +80,20 @@ final class MemberResources {
         return services;
     }
 
-    /** This member, with the id of its data directory. After {@link #open}. */
+    /** Returns this member with the id of its data directory. May be called only after the resources are open. */
     io.reactorraft.proto.Member self() {
         return Objects.requireNonNull(self);
     }
 
-    /** After {@link #open}. */
+    /** Returns the settings of the member's node. May be called only after the directory has been created. */
     NodeSettings settings(List<String> seeds) {
         return instance.settings().ofMember(id, address, Objects.requireNonNull(directory), seeds);
     }
 
-    /** Closes everything and removes the directory, once. A step that hangs is left behind. Never fails. */
+    /**
+     * Closes everything and removes the directory, only once. If a step hangs, the next step begins after a timeout.
+     * Never fails.
+     */
     Mono<Void> close() {
         return closed;
     }

@@ -7,7 +7,16 @@ import io.reactorraft.internal.node.LocalNode;
 import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Mono;
 
-/** A session that expires with the membership that opened it: the next group has other sessions with the same ids. Any thread. */
+/**
+ * Wraps a {@link Session} so that it expires with the membership that opened it. A session cannot move to the next
+ * member, because the next group may have other sessions with the same ids.
+ *
+ * <p>The ended member fails a proposal with {@code Stopped}, which would mislead the caller, since the node goes on.
+ * This class reports an expired session instead, or an unknown outcome if an earlier try of the same command may have
+ * been applied. {@link SelfManagedPart} wraps each session that it opens.
+ *
+ * <p><b>Threads.</b> Any.
+ */
 final class MemberSession<C, R> implements Session<C, R> {
 
     private static final String ENDED = "the session has ended with the membership that opened it";
@@ -24,7 +33,8 @@ final class MemberSession<C, R> implements Session<C, R> {
 
     @Override
     public Mono<Applied<R>> propose(C command) {
-        AtomicInteger triesInDoubt = new AtomicInteger(); // all tries but those that were certainly not applied
+        // Each subscription is one try of the command. This counts all tries except those that certainly failed.
+        AtomicInteger triesInDoubt = new AtomicInteger();
         return session.propose(command)
                 .doFirst(triesInDoubt::incrementAndGet)
                 .doOnError(

@@ -40,19 +40,28 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * One membership, from a new id to the removal of its directory:
+ * Runs one membership of an instance, from drawing a new node id to removing the directory:
  *
  * <pre>
- *   find the own address ▶ open {@link MemberResources} ▶ search by a {@link GroupSource} ▶ run a member ▶ end the member ▶ close
+ *   find the address ▶ open the resources ▶ search ▶ run and watch a member ▶ end the member ▶ close
  * </pre>
  *
- * <p><b>Threads.</b> The control queue; {@link #id}, {@link #phase}, {@link #member} and {@link #serving} on any thread.
+ * <p>A {@link GroupSource} decides which group to enter and when to give that group up. This class carries the
+ * decisions out, and describes this instance to other instances that ask. The member is an ordinary {@link LocalNode}.
+ * An instance never returns under an old id, because its log and its votes are deleted with the directory. So
+ * {@link Memberships} makes a new object for each membership.
+ *
+ * <p><b>Threads.</b> The control queue. {@link #id}, {@link #phase}, {@link #member}, {@link #serving}, {@link #origin}
+ * and {@link #awaitStored} may be called on any thread.
  */
 final class MembershipRun<C, R> {
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipRun.class);
 
-    /** The group has refused this member. It may take another one from the same process. */
+    /**
+     * The failures which mean that the group has refused this member. They end only the membership and not the node,
+     * because the group may accept the next member of the same process.
+     */
     private static final Set<StartRefusedException.Kind> REFUSALS = EnumSet.of(
             StartRefusedException.Kind.NOT_LET_IN,
             StartRefusedException.Kind.ADDRESS,
@@ -66,28 +75,33 @@ final class MembershipRun<C, R> {
     private final Owner<C, R> owner;
     private final SplittableRandom random;
     private final String id;
+
+    /** The registration with the transport through which this membership answers questions. */
     private final Disposable.Swap answering = Disposables.swap();
+
     private volatile @Nullable GroupSource source;
     private volatile @Nullable MemberResources resources;
     private volatile @Nullable LocalNode<C, R> member;
+
+    /** Whether the membership has begun to end. From then on its member gets no requests. */
     private volatile boolean isOver;
 
-    /** What a membership needs of the process that it belongs to. Called on the control queue. */
+    /** The callbacks from a membership to the node that outlives it. They are called on the control queue. */
     interface Owner<C, R> {
 
-        /** The instance has come as far as it can without other instances. */
+        /** Lets the node's start complete, because the instance has come as far as it can without other instances. */
         void started();
 
-        /** The member is about to start. */
-        void made(MembershipRun<C, R> tenure, LocalNode<C, R> member);
+        /** Called when the member's node has been created, before that node starts. */
+        void made(MembershipRun<C, R> membership, LocalNode<C, R> member);
 
-        /** Completes once all work that relied on the membership is cancelled. */
+        /** Cancels all work that relied on the membership, and completes when that work has ended. */
         Mono<Void> cancelWork();
 
-        /** The highest term that the process has seen; 0: it never had a group. */
+        /** Returns the highest term that the process has seen, or 0 if it has never had a group. */
         long highestTerm();
 
-        /** Whether the process stops soon. */
+        /** Returns whether the process has announced that it will stop. */
         boolean isLeaving();
     }
 
@@ -105,7 +119,12 @@ final class MembershipRun<C, R> {
         this.id = HexFormat.of().toHexDigits(random.nextLong());
     }
 
-    /** Opens directory and port, as soon as the own address is known. {@code settledNanos}: when the settle time is over. */
+    /**
+     * Opens the directory and the port as soon as the instance's address is known. Completes empty if the port is taken
+     * and the next membership can choose another port.
+     *
+     * @param settledNanos the time at which the settle time of this membership ends
+     */
     Mono<MemberResources> open(long settledNanos) {
         StoreAccess store = instanceState.store();
         GroupSource made = store == null
@@ -121,7 +140,7 @@ final class MembershipRun<C, R> {
                     return opened.open(ByteString.copyFrom(bootId)).thenReturn(opened);
                 })
                 .onErrorResume(
-                        error -> isOfTheAddress(error) && made.givesPortUp(),
+                        error -> isAddressRefusal(error) && made.givesPortUp(),
                         taken -> instance.pause(RecordSearch.PAUSE).then(Mono.empty()));
     }
 
@@ -129,13 +148,17 @@ final class MembershipRun<C, R> {
         return Objects.requireNonNull(source);
     }
 
-    private static boolean isOfTheAddress(Throwable error) {
+    private static boolean isAddressRefusal(Throwable error) {
         return error instanceof StartRefusedException refused && refused.kind() == StartRefusedException.Kind.ADDRESS;
     }
 
-    /** Completes once the membership is over and the next one may begin. Fails if the node cannot go on. */
+    /**
+     * Finds a group and runs the member. Completes when the member has given its group up, so that this membership can
+     * be closed. Fails if the node cannot go on.
+     */
     Mono<Void> run(MemberResources opened) {
         if (instance.settings().isStandalone()) {
+            // A standalone node has no search, no watch and no second membership.
             return enter(opened, new Decision.Bootstrap(List.of()))
                     .doOnNext(node -> owner.started())
                     .flatMap(node -> node.closed().then(Mono.<Void>never()));
@@ -147,9 +170,10 @@ final class MembershipRun<C, R> {
         return source().search(questions)
                 .flatMap(decision -> enter(opened, decision))
                 .flatMap(node -> Mono.firstWithSignal(endOf(node), source().watch(node, questions))
-                        .flatMap(farewell -> giveUp(node, farewell)));
+                        .flatMap(departure -> giveUp(node, departure)));
     }
 
+    /** Prepares the state for a join or a bootstrap, and then starts the member's node. */
     private Mono<LocalNode<C, R>> enter(MemberResources opened, Decision decision) {
         Mono<Void> prepared;
         List<String> seeds;
@@ -158,6 +182,7 @@ final class MembershipRun<C, R> {
                     "{} joins the group that {} bootstrapped",
                     instance.logPrefix(id),
                     join.group().getFounder());
+            // The group's snapshot will replace the kept state, so this is the last chance to save that state.
             prepared = save(join.group());
             seeds = join.seeds();
         } else {
@@ -180,7 +205,7 @@ final class MembershipRun<C, R> {
             member = node;
             source().made(node);
             owner.made(this, node);
-            // If the start fails, closed() tells why.
+            // The error of a failed start is dropped here, because node.closed() reports the same failure.
             return node.start().onErrorComplete().thenReturn(node).publishOn(instance.control());
         }));
     }
@@ -202,21 +227,24 @@ final class MembershipRun<C, R> {
         }
     }
 
+    /** Saves the kept state to a file if the next group may lack some of it, and raises the alarm about two groups. */
     private Mono<Void> save(GroupOrigin next) {
         return instanceState
                 .machines()
                 .saveUnlessPartOf(next, id)
-                .filter(outcome -> instanceState.store() == null) // a store lets one group run at a time
+                // A store lets only one group run at a time, so the alarm would be wrong there.
+                .filter(outcome -> instanceState.store() == null)
                 .doOnNext(outcome ->
                         instanceState.reports().twoGroups(id, "This instance has left the older group. " + outcome))
                 .then();
     }
 
+    /** Emits when the member ends because its group has removed or refused it. Any other failure ends the node. */
     private Mono<Departure> endOf(LocalNode<C, R> node) {
         return node.closed()
                 .map(ending -> "was removed from its group")
                 .doOnError(
-                        MembershipRun::isOfTheAddress,
+                        MembershipRun::isAddressRefusal,
                         error -> instanceState.reachability().refusedAsUnreachable())
                 .onErrorResume(
                         MembershipRun::isRefusal, error -> Mono.just("is refused by its group: " + error.getMessage()))
@@ -229,24 +257,30 @@ final class MembershipRun<C, R> {
                 || (error instanceof StartRefusedException refused && REFUSALS.contains(refused.kind()));
     }
 
-    /** The next group knows nothing of this one's locks. So the instance waits for the work and the apply thread without a limit. */
-    private Mono<Void> giveUp(LocalNode<C, R> node, Departure farewell) {
-        LOG.warn("{} {}. The process goes on, and searches for a group", instance.logPrefix(id), farewell.reason());
+    /**
+     * Stops the member, and keeps its state for the next search. Waits without a time limit for the cancelled work and
+     * for the apply thread. The next group knows nothing of this group's locks, so it could grant a lock whose former
+     * holder still works.
+     */
+    private Mono<Void> giveUp(LocalNode<C, R> node, Departure departure) {
+        LOG.warn("{} {}. The process goes on, and searches for a group", instance.logPrefix(id), departure.reason());
         isOver = true;
         instance.count(Metric.MEMBERSHIPS_ENDED);
         instanceState
                 .reports()
                 .waits(
                         id,
-                        "Its member " + farewell.reason()
+                        "Its member " + departure.reason()
                                 + ". It searches again once its held work and its state machine"
                                 + " have returned. If that takes long, take a thread dump.",
                         List.of(),
                         true);
         source().end();
+        // The member stops without asking the group to remove it.
         node.groupMembers().abandon();
+        // This completes after all signals that the ended member has queued.
         Mono<Void> signalled = Mono.<Void>empty().hide().subscribeOn(instance.signals());
-        GroupOrigin younger = farewell.yieldsTo();
+        GroupOrigin younger = departure.yieldsTo();
         return Mono.when(owner.cancelWork(), node.stop())
                 .then(signalled)
                 .then(node.applier().remains())
@@ -256,6 +290,7 @@ final class MembershipRun<C, R> {
                 .doOnSuccess(done -> forgetPeers(node));
     }
 
+    /** Drops the metrics of the former peers. Ids are never reused, so these metrics would otherwise pile up. */
     private void forgetPeers(LocalNode<C, R> node) {
         node.membership()
                 .members()
@@ -263,12 +298,15 @@ final class MembershipRun<C, R> {
                         instance.services().metrics().forget(instance.settings().groupId(), peer.id()));
     }
 
-    /** Stops the member in order, if it still runs, and closes everything. Never fails. */
+    /** Stops the member gracefully if it still runs, and closes all resources. Never fails. */
     Mono<Void> close() {
         return close(Mono.empty());
     }
 
-    /** The same when the process stops. The port still answers while the state is saved, so that others wait for it. */
+    /**
+     * Closes the membership because the process stops. In between, the source may save the state in the store. The port
+     * still answers during that save, so that other instances wait for the state.
+     */
     Mono<Void> stop() {
         return close(Mono.defer(() -> source == null ? Mono.<Void>empty() : source().leave(member))
                 .subscribeOn(instance.control()));
@@ -292,17 +330,19 @@ final class MembershipRun<C, R> {
         return own;
     }
 
+    /** Returns the note that describes this instance at this moment, for both questions and answers. */
     private SearchNote note() {
         Program program = machines.program();
+        // A doubtful list bars only an instance that has never been a member.
         boolean isBarred = instanceState.listing().bars() && owner.highestTerm() == 0;
         SearchNote.Builder note = SearchNote.newBuilder()
-                .setPhase(toldPhase())
+                .setPhase(announcedPhase())
                 .setAddress(Objects.requireNonNull(instanceState.listing().address()))
                 .setRank(instanceState.machines().rank().setId(id).setBarred(isBarred))
                 .setTerm(owner.highestTerm())
                 .setStateVersion(program.stateVersion())
                 .addAllParts(program.parts())
-                .addAllWaived(instanceState.waivers().told());
+                .addAllWaived(instanceState.waivers().toPassOn());
         LocalNode<C, R> node = member;
         if (node != null && note.getPhase() == SearchNote.Phase.MEMBER) {
             note.setGroup(Origins.of(node.applier().view().roster()))
@@ -311,7 +351,11 @@ final class MembershipRun<C, R> {
         return note.build();
     }
 
-    private SearchNote.Phase toldPhase() {
+    /**
+     * Returns the phase that other instances are told. {@code SEARCHES} is an agreement to their bootstrap, so an
+     * instance that has decided must not send it, even though its member does not exist yet.
+     */
+    private SearchNote.Phase announcedPhase() {
         DiscoveryStatus.Phase phase = phase();
         return switch (phase) {
             case UNLISTED, SETTLING, SEARCHING -> {
@@ -343,7 +387,11 @@ final class MembershipRun<C, R> {
         return begun.hasSettled() ? DiscoveryStatus.Phase.SEARCHING : DiscoveryStatus.Phase.SETTLING;
     }
 
-    /** As {@code SelfManagedGroup.awaitStored}. Terms rise from group to group, so the term tells the command's group. Any thread. */
+    /**
+     * Implements {@code SelfManagedGroup.awaitStored}. The command's index has a meaning only in the command's own
+     * group. Terms rise from group to group, so a term below this group's first term shows a command of an earlier
+     * group.
+     */
     Mono<Void> awaitStored(Applied<?> command) {
         return command.term() >= origin().map(GroupOrigin::getFirstTerm).orElse(Long.MAX_VALUE)
                 ? source().awaitStored(command.index())
@@ -351,7 +399,7 @@ final class MembershipRun<C, R> {
                         "this instance has left the group before the store had confirmed the command"));
     }
 
-    /** Of the group that this instance serves. Any thread. */
+    /** Returns the origin of the group in which this instance serves, or empty if it does not serve. */
     Optional<GroupOrigin> origin() {
         return Optional.ofNullable(serving())
                 .map(node -> Origins.of(node.applier().view().roster()));
@@ -361,13 +409,16 @@ final class MembershipRun<C, R> {
         return id;
     }
 
-    /** The member's node, in whatever state; null during the search. */
+    /** Returns the member's node, even if that node is still joining or has ended. Returns null during the search. */
     @Nullable
     LocalNode<C, R> member() {
         return member;
     }
 
-    /** The member's node while it may take requests. Before its first snapshot, the state machines hold another group's state. */
+    /**
+     * Returns the member's node while it may take requests, and null otherwise. A member takes no requests before its
+     * first snapshot, because until then the state machines may hold another group's state.
+     */
     @Nullable
     LocalNode<C, R> serving() {
         LocalNode<C, R> node = member;

@@ -40,9 +40,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Runs one {@link MembershipRun} after another, until the node ends, and joins what their members show into streams that go on.
+ * Runs one {@link MembershipRun} after another until the node ends, so that a process finds a new group without a
+ * restart.
  *
- * <p><b>Threads.</b> Any. Tenures run on the control queue, and streams are fed on the signal thread.
+ * <p>The application subscribes to streams and registers hooks only once, but each member has its own streams and
+ * hooks. So this class joins the members' streams into lasting streams, and connects the hooks to each new member. It
+ * also implements the {@link SelfManagedGroup} API of {@link SelfManagedNode}.
+ *
+ * <p><b>Threads.</b> Any. The memberships run on the control queue, and the streams are fed on the signal thread.
  */
 final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C, R> {
 
@@ -53,18 +58,35 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
     private final InstanceState instanceState;
     private final SplittableRandom random;
     private final Sinks.Empty<Void> started = Sinks.empty();
+
+    /** The subscription of the current membership. Once it is disposed, no further membership begins. */
     private final Disposable.Swap running = Disposables.swap();
+
+    // The hooks of onMembershipEnd, beforeHandover and aroundPriorityHandover, in this order.
     private final List<Supplier<? extends Mono<?>>> endHooks = new CopyOnWriteArrayList<>();
     private final List<Function<Mono<Void>, Mono<Void>>> drains = new CopyOnWriteArrayList<>();
     private final List<BiFunction<String, Mono<Void>, Mono<Void>>> guards = new CopyOnWriteArrayList<>();
+
+    /** The latest member, which may have ended. The value is empty only before the first member. */
     private final Latest<Optional<LocalNode<C, R>>> members;
+
     private final Latest<Leadership> leaderships;
+
+    /** The id of the membership that has caught up, or an empty string once that membership has ended. */
     private final Latest<String> caughtUp;
+
     private final Latest<GroupBegan> groups;
-    private volatile MembershipRun<C, R> tenure;
-    private volatile Leadership shown;
+    private volatile MembershipRun<C, R> current;
+
+    /** The leadership that was published last. */
+    private volatile Leadership published;
+
     private volatile long highestTerm;
+
+    /** The latest group with which this instance has caught up, or null if there was none. */
     private volatile @Nullable GroupBegan group;
+
+    /** Whether {@link #prepareToStop} has announced that the process will stop. */
     private volatile boolean isLeaving;
 
     Memberships(Instance instance, Machines<C, R> machines) {
@@ -76,21 +98,25 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
         this.leaderships = new Latest<>(instance.signals());
         this.caughtUp = new Latest<>(instance.signals());
         this.groups = new Latest<>(instance.signals());
-        this.tenure = nextTenure();
-        this.shown = withoutLeader(0);
+        this.current = newRun();
+        this.published = withoutLeader(0);
         members.set(Optional.empty());
-        leaderships.set(shown);
+        leaderships.set(published);
     }
 
-    private MembershipRun<C, R> nextTenure() {
+    private MembershipRun<C, R> newRun() {
         return new MembershipRun<>(instance, instanceState, machines, this, random.split());
     }
 
-    /** Completes once the first port is bound, or the first list has lacked this machine. */
+    /**
+     * Begins the first membership. Completes once the port is bound, or once the first try to find the instance's
+     * address has failed. It does not wait for a group.
+     */
     Mono<Void> start() {
         InstanceSettings settings = instance.settings();
         return Mono.fromRunnable(() -> {
-                    machines.take(settings.clusterId() + '/' + settings.groupId(), instance.logPrefix(tenure.id()));
+                    machines.take(settings.clusterId() + '/' + settings.groupId(), instance.logPrefix(current.id()));
+                    // A later group may have to begin empty with these same state machines.
                     machines.keepFirstStates();
                 })
                 .subscribeOn(instance.threads().apply())
@@ -102,40 +128,50 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
         instanceState.listing().begin();
         long settledAfterStart =
                 instance.nanoTime() + instance.settings().settle().toNanos();
-        run(() -> tenure.open(settledAfterStart));
+        run(() -> current.open(settledAfterStart));
     }
 
-    /** A port or a disk that has worked before may work again, so only the first membership ends the node if it cannot open them. */
+    /**
+     * Begins a further membership, and retries if its port or directory cannot be opened. Only the first membership
+     * ends the node for such a failure, because a port or a disk that has worked before may work again.
+     */
     private void beginNext() {
+        // The settle time begins again, because members that the last group let in may be missing from old lists.
         long settledAfterGroup =
                 instance.nanoTime() + instance.settings().settle().toNanos();
         run(() -> {
-            tenure = nextTenure();
-            return tenure.open(settledAfterGroup).onErrorResume(Exception.class, error -> {
+            current = newRun();
+            return current.open(settledAfterGroup).onErrorResume(Exception.class, error -> {
                 String reason = "It cannot open a new directory or its port, and tries again: " + error.getMessage();
-                instanceState.reports().waits(tenure.id(), reason, List.of(), false);
+                instanceState.reports().waits(current.id(), reason, List.of(), false);
                 return instance.pause(ListSearch.PAUSE).then(Mono.empty());
             });
         });
     }
 
+    /** Opens, runs and closes one membership, and then begins the next membership. */
     private void run(Supplier<Mono<MemberResources>> open) {
         if (running.isDisposed()) {
             return;
         }
         running.replace(Mono.defer(open)
-                .flatMap(opened -> tenure.run(opened))
-                .then(Mono.defer(() -> tenure.close()))
+                .flatMap(opened -> current.run(opened))
+                .then(Mono.defer(() -> current.close()))
                 .subscribe(nothing -> {}, this::failed, () -> instance.control().post(this::beginNext)));
     }
 
+    /** Fails the start of the node if the start is still under way, and otherwise fails the running node. */
     private void failed(Throwable error) {
         if (started.tryEmitError(error).isFailure()) {
             instance.lifecycle().fail(error);
         }
     }
 
-    /** The search may have begun a call of a state machine while no member ran. That call ends before the apply thread's next task. */
+    /**
+     * Ends the calls of the state machines, and waits for them for a limited time. Stopping the member is not enough,
+     * because the search may have begun a call while no member ran. Such a call has ended when the apply thread runs
+     * its next task.
+     */
     private Mono<Void> endCalls() {
         Mono<Void> idle = Mono.fromRunnable(() -> {})
                 .subscribeOn(instance.threads().apply())
@@ -146,11 +182,11 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
                 .then(store == null ? idle : store.close(instance.threads().apply())));
     }
 
-    /** Ends the present membership in order, and all streams. Never fails. */
+    /** Ends the current membership gracefully, and completes all streams. Never fails. */
     Mono<Void> stop() {
         return Mono.defer(() -> {
                     running.dispose();
-                    return tenure.stop().then(Mono.defer(this::endCalls));
+                    return current.stop().then(Mono.defer(this::endCalls));
                 })
                 .subscribeOn(instance.control())
                 .doOnTerminate(() -> {
@@ -162,10 +198,11 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
                 });
     }
 
+    /** Announces a stop: a serving member gives its vote away, and a search enters no group. Never fails. */
     Mono<Void> prepareToStop() {
         Mono<Void> voteGiven = Mono.defer(() -> {
                     isLeaving = true;
-                    LocalNode<C, R> member = tenure.serving();
+                    LocalNode<C, R> member = current.serving();
                     return member == null ? Mono.empty() : member.prepareToStop();
                 })
                 .subscribeOn(instance.control());
@@ -178,28 +215,31 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
     }
 
     @Override
-    public void made(MembershipRun<C, R> of, LocalNode<C, R> member) {
+    public void made(MembershipRun<C, R> membership, LocalNode<C, R> member) {
         member.beforeHandover(over ->
                 Flux.fromIterable(drains).flatMap(drain -> drain.apply(over)).then());
         member.groupMembers()
                 .aroundPriorityHandover(
-                        (heir, handover) -> HandoverDrains.inside(guards, heir, handover, instance.signals()));
+                        (successor, handover) -> HandoverDrains.inside(guards, successor, handover, instance.signals()));
         instance.signals().post(() -> members.set(Optional.of(member)));
-        member.leadership().subscribe(this::show, instance.lifecycle()::fail);
-        member.ready().subscribe(nothing -> {}, endedBefore -> {}, () -> hasCaughtUp(of));
+        member.leadership().subscribe(this::publish, instance.lifecycle()::fail);
+        member.ready().subscribe(nothing -> {}, endedBefore -> {}, () -> onCaughtUp(membership));
     }
 
-    private void show(Leadership ofMember) {
+    private void publish(Leadership ofMember) {
         highestTerm = Math.max(highestTerm(), ofMember.term());
-        Leadership now = risen(ofMember);
-        if (!now.equals(shown)) {
-            shown = now;
+        Leadership now = withRisingTerm(ofMember);
+        if (!now.equals(published)) {
+            published = now;
             leaderships.set(now);
         }
     }
 
-    /** A new member begins in term 0, until it hears from a leader. */
-    private Leadership risen(Leadership ofMember) {
+    /**
+     * Keeps the published term from falling. A new member is in term 0 until it hears from a leader, but the API
+     * promises that terms only rise.
+     */
+    private Leadership withRisingTerm(Leadership ofMember) {
         return ofMember.leaderId() == null && ofMember.term() < highestTerm ? withoutLeader(highestTerm) : ofMember;
     }
 
@@ -207,30 +247,32 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
         return new Leadership(instance.settings().groupId(), term, Role.FOLLOWER, null);
     }
 
-    private void hasCaughtUp(MembershipRun<C, R> of) {
-        LocalNode<C, R> member = of.serving();
+    /** Makes the node ready and publishes the membership. A group that the instance rejoins is not published again. */
+    private void onCaughtUp(MembershipRun<C, R> membership) {
+        LocalNode<C, R> member = membership.serving();
         if (member == null) {
             return;
         }
-        GroupBegan now = describe(Origins.of(member.applier().view().roster()), of.id());
+        GroupBegan now = describe(Origins.of(member.applier().view().roster()), membership.id());
         GroupBegan before = group;
         boolean isNew = before == null || !before.id().equals(now.id());
         instanceState.readiness().caughtUp();
         instanceState.reachability().admitted();
-        if (isLeaving) { // it was told so while it joined
+        // The stop was announced while the member was joining. Without this call, it could still be made a voter.
+        if (isLeaving) {
             member.prepareToStop().subscribe(nothing -> {}, instance.lifecycle()::fail);
         }
         if (isNew) {
             group = now;
             LOG.info(
                     "{} belongs to the group that {} bootstrapped at {}, {}",
-                    instance.logPrefix(of.id()),
+                    instance.logPrefix(membership.id()),
                     now.founderId(),
                     now.time(),
                     now.origin().description());
         }
         instance.lifecycle().becameReady();
-        caughtUp.set(of.id());
+        caughtUp.set(membership.id());
         if (isNew) {
             groups.set(now);
         }
@@ -255,13 +297,14 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
     @Override
     public Mono<Void> cancelWork() {
         return Flux.defer(() -> {
+                    // A later subscriber of memberships() must not receive the id of the ended membership.
                     caughtUp.set("");
                     return Flux.fromIterable(endHooks);
                 })
                 .flatMap(
                         hook -> Mono.defer(hook)
                                 .doOnError(error ->
-                                        LOG.error("{} failed to cancel work", instance.logPrefix(tenure.id()), error))
+                                        LOG.error("{} failed to cancel work", instance.logPrefix(current.id()), error))
                                 .onErrorComplete(),
                         Integer.MAX_VALUE)
                 .subscribeOn(instance.signals())
@@ -280,7 +323,7 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
 
     @Override
     public DiscoveryStatus status() {
-        MembershipRun<C, R> now = tenure;
+        MembershipRun<C, R> now = current;
         return new DiscoveryStatus(
                 now.phase(),
                 now.id(),
@@ -315,26 +358,29 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
 
     @Override
     public boolean hasAllClaims() {
-        return tenure.origin().filter(GroupOrigin::getHasAllClaims).isPresent();
+        return current.origin().filter(GroupOrigin::getHasAllClaims).isPresent();
     }
 
     @Override
     public Mono<Void> awaitStored(Applied<?> command) {
         return instanceState.store() == null
                 ? Mono.empty()
-                : Mono.defer(() -> tenure.awaitStored(command)).publishOn(instance.signals());
+                : Mono.defer(() -> current.awaitStored(command)).publishOn(instance.signals());
     }
 
-    /** The status of the member, with the alarms of the search. */
+    /**
+     * Returns the member's status with the alarms of discovery added. During a search, the status is that of an empty
+     * follower.
+     */
     RaftStatus raftStatus() {
-        LocalNode<C, R> member = tenure.member();
+        LocalNode<C, R> member = current.member();
         List<Alarm> alarms = instanceState.reports().alarms();
         if (member == null) {
             return new RaftStatus(withoutLeader(highestTerm), 0, 0, 0, 0, List.of(), alarms, null, instance.nanoTime());
         }
         RaftStatus status = member.status();
         return new RaftStatus(
-                risen(status.leadership()),
+                withRisingTerm(status.leadership()),
                 status.firstIndex(),
                 status.lastIndex(),
                 status.commitIndex(),
@@ -393,13 +439,16 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
         return leaderships.flux();
     }
 
-    /** What each member shows, one member after another; {@code before} until there is the first one. */
+    /**
+     * Returns a stream that switches to each new member's stream. It follows {@code before} until the first member
+     * exists.
+     */
     <T> Flux<T> ofEachMember(Function<LocalNode<C, R>, Flux<T>> stream, Flux<T> before) {
         return members.flux().switchMap(member -> member.map(stream).orElse(before));
     }
 
-    MembershipRun<C, R> tenure() {
-        return tenure;
+    MembershipRun<C, R> current() {
+        return current;
     }
 
     String whyNoGroup() {

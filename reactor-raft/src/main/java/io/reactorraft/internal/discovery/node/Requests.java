@@ -9,14 +9,21 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Hands requests to the member of the moment. A member that has ended says that it was stopped, but the node goes on: the caller is told to
- * try again.
+ * Forwards the requests of {@link SelfManagedNode} and {@link SelfManagedPart} to the member that serves at the time of
+ * the subscription.
+ *
+ * <p>A member that has ended fails requests with {@code Stopped}. But the node goes on and will have another member, so
+ * the caller should retry. This class therefore turns that error into {@code NotLeader}, with the reason why the
+ * instance has no group. Requests between two memberships get the same error.
  *
  * <p><b>Threads.</b> Any.
  */
 final class Requests<C, R> {
 
-    /** If so many signals wait, a refusal is told on the caller's thread: the signal thread is blocked. */
+    /**
+     * If more signals than this are queued, the signal thread is taken to be blocked. A refusal is then signalled on
+     * the caller's thread, so that refusals do not grow the queue without a limit.
+     */
     private static final int MAX_QUEUED_REFUSALS = 10_000;
 
     private final Instance instance;
@@ -45,7 +52,10 @@ final class Requests<C, R> {
         });
     }
 
-    /** An endless stream of each member in turn. Between two members it waits, and it fails when the node ends. */
+    /**
+     * Subscribes to an endless stream on each member in turn. The result waits between two members, and fails when the
+     * node ends.
+     */
     <T> Flux<T> acrossMembers(Function<LocalNode<C, R>, Flux<T>> stream) {
         return memberships
                 .ofEachMember(member -> member.hasEnded() ? Flux.empty() : Flux.just(member), Flux.empty())
@@ -55,13 +65,16 @@ final class Requests<C, R> {
                 .repeat();
     }
 
-    /** Null if no member takes requests. */
+    /** Returns the member that takes requests, or null if there is no such member or the node does not run. */
     @Nullable
     LocalNode<C, R> serving() {
-        return instance.lifecycle().refusal() == null ? memberships.tenure().serving() : null;
+        return instance.lifecycle().refusal() == null ? memberships.current().serving() : null;
     }
 
-    /** A member whose state machine has halted says "stopped", too, and the caller is to hear that. */
+    /**
+     * Returns whether the error only means that this member has ended while the node goes on. A member whose state
+     * machine has halted also fails requests with {@code Stopped}, and the caller must get that error unchanged.
+     */
     boolean isEndOf(LocalNode<?, ?> member, Throwable error) {
         return error instanceof RaftException.Stopped
                 && member.hasEnded()

@@ -40,8 +40,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * The node behind the API if the group manages itself. It outlives its memberships: each of them is an ordinary {@link LocalNode} with a new
- * id, and all of them share the state machines. See {@link SelfManagedGroup} for what crosses from one to the next.
+ * The {@link RaftNode} that the builder returns for a node with discovery, and for a standalone node.
+ *
+ * <p>This node outlives its memberships, so that the application can keep one object and its subscriptions when a group
+ * is lost. Each membership runs an ordinary {@link LocalNode} with a new id, and all memberships share the state
+ * machines. This class is only the facade: {@link Memberships} runs the memberships, and {@link Requests} forwards
+ * calls to the current member. {@link SelfManagedGroup} says what carries over from one membership to the next.
+ *
+ * <p><b>Threads.</b> Any.
  */
 public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
 
@@ -52,7 +58,10 @@ public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
     private final RaftPart<StateMachine<C, R>, C, R> own;
     private final Membership membership;
 
-    /** Ids come from the seed of {@code threads}, so a simulation repeats them. */
+    /**
+     * Makes a node on the given threads. The ids of its memberships come from the seed of {@code threads}, so a
+     * simulation can repeat them.
+     */
     public SelfManagedNode(
             InstanceSettings settings, InstanceServices services, Machines<C, R> machines, NodeThreads threads) {
         this.instance = Instance.of(settings, services, machines, threads);
@@ -65,7 +74,7 @@ public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
         instance.lifecycle().connect(Mono.defer(memberships::start), Mono.defer(memberships::stop));
     }
 
-    /** A node on real threads. Without {@code signals}, publishers signal on threads of the node's own. */
+    /** Makes a node on real threads. If {@code signals} is null, publishers signal on the node's own threads. */
     public static <C, R> RaftNode<C, R> create(
             InstanceSettings settings,
             InstanceServices services,
@@ -86,7 +95,7 @@ public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
 
     @Override
     public String id() {
-        return memberships.tenure().id();
+        return memberships.current().id();
     }
 
     @Override
@@ -179,7 +188,8 @@ public final class SelfManagedNode<C, R> implements RaftNode<C, R> {
 
     @Override
     public <S extends StateMachine<A, B>, A, B> RaftPart<S, A, B> part(Class<S> type) {
-        instance.machines().partOf(type); // refuses a missing part at once
+        // This call throws at once if the node has no such part, even while there is no member.
+        instance.machines().partOf(type);
         return new SelfManagedPart<>(requests, lastWork, member -> member.part(type));
     }
 

@@ -21,12 +21,20 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** One state machine of a {@link SelfManagedNode}, in whichever group the node is. Any thread. */
+/**
+ * The {@link RaftPart} for one state machine of a {@link SelfManagedNode}. The part of a member ends with that member,
+ * but the application keeps this object for the life of the node. So each call goes through {@link Requests} to the
+ * corresponding part of the current member.
+ *
+ * <p><b>Threads.</b> Any.
+ */
 final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftPart<S, C, R> {
 
     private final Requests<?, ?> requests;
     private final LastWork lastWork;
     private final Function<LocalNode<?, ?>, RaftPart<S, C, R>> find;
+
+    /** Caches the part of the member that was used last, so that not every request has to look the part up. */
     private volatile @Nullable Found<S, C, R> found;
 
     private record Found<S extends StateMachine<C, R>, C, R>(LocalNode<?, ?> member, RaftPart<S, C, R> part) {}
@@ -76,6 +84,7 @@ final class SelfManagedPart<S extends StateMachine<C, R>, C, R> implements RaftP
     @Override
     public Flux<Committed<C>> committed(Position after) {
         return Flux.defer(() -> {
+            // The stream of the next member resumes after the last command that was emitted.
             AtomicLong last = new AtomicLong(after.index());
             return requests.acrossMembers(member -> of(member).committed(after.at(last.get())))
                     .doOnNext(command -> last.set(command.index()));

@@ -25,8 +25,17 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
-/** Turns {@code reactor-raft.discovery.*} into a builder, and names the property that it refuses. Opens nothing. */
+/**
+ * Turns the properties {@code reactor-raft.discovery.*} into the builder of a node that finds its group by itself. It
+ * chooses between the database, the application's own {@link Discovery} bean, and DNS.
+ *
+ * <p>The engine does not know the names of Spring's properties. So this class refuses invalid and contradictory
+ * settings with an error that names the property and says what to change. {@code RaftAutoConfiguration} calls it while
+ * the beans are created. It opens no port and no file.
+ */
 public final class DiscoveredNode {
+
+    /** The property by which an application accepts that the state of its own state machines may be lost. */
     public static final String ACCEPT_LOSS = "reactor-raft.discovery.state-may-be-lost";
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveredNode.class);
@@ -43,7 +52,7 @@ public final class DiscoveredNode {
         this.environment = environment;
     }
 
-    /** Takes the database, the application's own discovery, or DNS. */
+    /** Returns the configured builder. The state machine is null if the application has none. */
     public RaftNodeBuilder<?, ?> builder(@Nullable StateMachine<?, ?> stateMachine) {
         refuseStateOnDisk(stateMachine);
         Discovery discovery = withReadiness(chosen());
@@ -68,9 +77,12 @@ public final class DiscoveredNode {
         }
         String application = environment.getProperty("spring.application.name", "");
         if (discovery.serviceNames().isEmpty() && StringUtils.hasText(application)) {
-            builder.clusterId(application.strip()); // an old address may belong to another application by now
+            // There is no DNS name to serve as the default cluster id. Applications still need different ids, because
+            // an old address may belong to another application by now.
+            builder.clusterId(application.strip());
         }
         if (StringUtils.hasText(application) && !Exclusions.isSet(environment, "reactor-raft.cluster-id")) {
+            // The tag raises an alarm if two applications share a group. An explicit cluster id counts as intent.
             builder.tag(Discovery.APPLICATION_TAG, application.strip());
         }
         if (hasStore
@@ -102,7 +114,11 @@ public final class DiscoveredNode {
                         + " reactor-raft.members.");
     }
 
-    /** The main class only raises an alarm. As the cluster id, it would split the group in the rollout that renames the class. */
+    /**
+     * Warns that the application has no name, and tags the member with its main class. Two unnamed applications in one
+     * database then raise an alarm. The main class is not used as the cluster id, because a rollout that renames the
+     * class would split the group.
+     */
     private void tagUnnamed(RaftNodeBuilder<?, ?> builder) {
         LOG.warn(
                 "Neither spring.application.name nor reactor-raft.cluster-id is set, so all unnamed applications in this database form one"
@@ -114,6 +130,7 @@ public final class DiscoveredNode {
                         Discovery.APPLICATION_TAG, ClassUtils.getUserClass(main).getName()));
     }
 
+    /** Returns the discovery that the configuration selects. A bean replaces DNS, but the database excludes both. */
     private Discovery chosen() {
         Discovery own = beans.getBeanProvider(Discovery.class).getIfAvailable();
         String other = own == null ? Form.DISCOVERY_PROPERTY : "the bean of type Discovery";
@@ -130,12 +147,13 @@ public final class DiscoveredNode {
         }
         StoreDiscovery discovery =
                 Discovery.inStore(beans.getBean(ApplicationStore.class).make());
+        // The property's default is not passed on, so that an instance can take a free port if 7001 is taken.
         return Exclusions.isSet(environment, PREFIX + "port")
                 ? set("port", () -> discovery.withPort(properties.port()))
                 : discovery;
     }
 
-    /** What no property changes stays as the discovery has it. */
+    /** Applies the properties for readiness. A value that no property changes stays as the discovery has it. */
     private Discovery withReadiness(Discovery discovery) {
         ReadinessConfig own = discovery.readiness();
         Duration patience = properties.patience() == null ? own.patience() : properties.patience();
@@ -143,6 +161,10 @@ public final class DiscoveredNode {
                 set("patience", () -> new ReadinessConfig(own.early() && properties.earlyReadiness(), patience)));
     }
 
+    /**
+     * Refuses the properties of fixed members. If they were ignored, an application with data on its volumes would
+     * silently begin an empty group.
+     */
     private void refuseFixedMembers(String chosenBy) {
         Stream<String> set = Stream.concat(Stream.of("reactor-raft.id"), Exclusions.OF_FIXED_MEMBERS.stream())
                 .filter(property -> Exclusions.isSet(environment, property));
@@ -180,6 +202,7 @@ public final class DiscoveredNode {
         }
     }
 
+    /** Runs a setter of the engine, and reports a refused value under the name of its property. */
     private <T> T set(String property, Supplier<T> setter) {
         try {
             return setter.get();

@@ -9,7 +9,9 @@ import org.springframework.boot.convert.DurationUnit;
 import org.springframework.context.annotation.Lazy;
 
 /**
- * How instances without ids and volumes find each other.
+ * The properties of discovery, by which instances without fixed ids and volumes find each other. {@link DiscoveredNode}
+ * checks them and passes them to the node's builder. The descriptions below also become the configuration metadata, and
+ * a test compares them with the manual.
  *
  * @param name DNS name that lists the addresses of all running instances, ready or not. A bean of type Discovery replaces it.
  * @param port Port of each instance for its peers. With the database, an instance takes a free port if this is unset and 7001 is taken.

@@ -11,9 +11,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What health and the actuator say of a group that looks after itself. */
+/**
+ * Describes the state of discovery to an operator, who needs to know why an instance has no group and what to do about
+ * it. The health indicator and the actuator endpoint show the same details from this class. Health, and the error of a
+ * start that has timed out, also use its reason.
+ *
+ * <p><b>Threads.</b> Any. The class has no state and never blocks.
+ */
 public final class DiscoveryReport {
-    /** The alarms that name the cause and say what to do. */
+    /** The kinds of alarm that explain why an instance waits, and that say what to do. */
     private static final Set<Alarm.Kind> WAITS = Set.of(
             Alarm.Kind.NOT_LISTED,
             Alarm.Kind.NOT_FOUNDED,
@@ -23,7 +29,10 @@ public final class DiscoveryReport {
 
     private DiscoveryReport() {}
 
-    /** Plain maps and lists, which every JSON mapper can write. */
+    /**
+     * Returns the {@code discovery} section of health and of the endpoint, as plain maps and lists that every JSON
+     * mapper can write.
+     */
     public static Map<String, Object> document(SelfManagedGroup managed) {
         DiscoveryStatus status = managed.status();
         Map<String, Object> document = new LinkedHashMap<>();
@@ -66,7 +75,10 @@ public final class DiscoveryReport {
         return document;
     }
 
-    /** Why this instance knows no leader, or is not ready. */
+    /**
+     * Returns why this instance knows no leader or is not ready. Alarms are preferred, because they name the cause.
+     * Without such an alarm, the reason describes the phase of discovery.
+     */
     public static String reason(SelfManagedGroup group, List<Alarm> alarms) {
         DiscoveryStatus status = group.status();
         String advice = alarms.stream()
@@ -81,7 +93,7 @@ public final class DiscoveryReport {
         return (group.store().isPresent() ? phaseWithStore(status.phase()) : phase(status.phase())) + waits;
     }
 
-    /** Most of the alarms have no subject, since the log puts the instance's id in front. */
+    /** Makes a sentence of an alarm. Most messages have no subject, because the log puts the instance's id in front. */
     private static String sentence(Alarm alarm) {
         return alarm.kind() == Alarm.Kind.NO_MAJORITY ? alarm.message() : "this instance " + alarm.message();
     }

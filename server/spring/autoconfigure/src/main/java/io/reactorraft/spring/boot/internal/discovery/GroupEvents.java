@@ -14,15 +14,20 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Publishes {@link GroupBegan} as an application event. Listeners may block, for instance to fill the map again, so they are called on a
- * thread of their own. A listener that is still busy when two further groups have begun hears of the latest group alone.
+ * Publishes a {@link GroupBegan} as a Spring application event whenever this instance has caught up with a new group. A
+ * new group may have lost state, and the event lets the application refill that state. The bean does nothing for a node
+ * with fixed members.
+ *
+ * <p><b>Threads.</b> Listeners may block, for example to refill the shared map, so they are called on a dedicated
+ * thread and not on the node's signal thread. If several groups begin while a listener is busy, only the latest group
+ * is published.
  */
 public final class GroupEvents implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEvents.class);
 
     private final RaftNode<?, ?> node;
     private final ApplicationEventPublisher events;
-    private final Disposable.Swap telling = Disposables.swap();
+    private final Disposable.Swap subscription = Disposables.swap();
     private volatile boolean running;
 
     public GroupEvents(RaftNode<?, ?> node, ApplicationEventPublisher events) {
@@ -38,7 +43,7 @@ public final class GroupEvents implements SmartLifecycle {
 
     private void follow(SelfManagedGroup group) {
         Scheduler thread = Schedulers.newSingle(OwnThreads.named("raft-group-events"));
-        telling.update(group.groups()
+        subscription.update(group.groups()
                 .onBackpressureLatest()
                 .publishOn(thread, 1)
                 .doFinally(end -> thread.dispose())
@@ -48,7 +53,8 @@ public final class GroupEvents implements SmartLifecycle {
     private void publish(GroupBegan began) {
         try {
             events.publishEvent(began);
-        } catch (Throwable failed) { // the next group is published all the same
+        } catch (Throwable failed) {
+            // The failure must not end the subscription, because the next group has to be published too.
             LOG.error("A listener failed on {}", began, failed);
         }
     }
@@ -56,7 +62,7 @@ public final class GroupEvents implements SmartLifecycle {
     @Override
     public void stop() {
         running = false;
-        telling.update(null);
+        subscription.update(null);
     }
 
     @Override
@@ -64,13 +70,17 @@ public final class GroupEvents implements SmartLifecycle {
         return running;
     }
 
-    /** After the beans that a listener may need. The latest group is replayed, so a late start misses nothing. */
+    /**
+     * Starts late, after the beans that a listener may need. The latest group is replayed, so its event is not missed.
+     */
     @Override
     public int getPhase() {
         return DEFAULT_PHASE - 1;
     }
 
-    /** For Spring 7, which pauses the contexts of tests: a restart would publish the same group again. */
+    /**
+     * Keeps Spring 7 from pausing this bean with a cached test context. A restart would publish the same group again.
+     */
     public boolean isPauseable() {
         return false;
     }

@@ -9,24 +9,37 @@ import java.util.function.LongSupplier;
 import reactor.core.publisher.Flux;
 
 /**
- * Whether an instance without a leader will get a group without an operator. A platform that restarted the instance meanwhile, or kept
- * its rollout waiting, would prevent just that. Thread-safe.
+ * Estimates whether an instance without a leader will get a group without an operator's help.
+ *
+ * <p>Discovery by a list has normal periods without a group: the settle time, the first rollout, and the recovery from
+ * a lost majority. If health failed during them, the platform could restart the instance or hold the rollout up, and so
+ * prevent the group. Health therefore reports that the instance waits while a group is expected, and reports it as out
+ * of service once the wait is too long. {@code NodeRunner} asks this class, unless the group meets in a database.
+ *
+ * <p><b>Threads.</b> Any. The state is guarded by this object's monitor.
  */
 public final class GroupOutlook {
-    /** Kubernetes gives a rollout up after so long without progress. */
+    /** The time allowed for one step of a rollout. Kubernetes gives a rollout up after this time without progress. */
     static final Duration ROLLOUT_STEP = Duration.ofMinutes(10);
 
-    /** For members to give their group up, and for a process to start again. */
+    /** The time allowed for members to give their group up, and for a process to start again. */
     static final Duration RECOVERY = Duration.ofSeconds(30);
 
     private final Duration settle;
     private final LongSupplier nanoTime;
 
-    /** What is left of the first list that was seen. A rollout makes progress while this shrinks. */
+    /**
+     * The addresses that remain of the first list that named this instance. A rollout makes progress while this set
+     * shrinks.
+     */
     private final Set<String> firstListed = new HashSet<>();
 
+    /** The start of the present wait: the node's start, the latest gain or loss of a leader, or the latest progress. */
     private long sinceNanos;
+
     private boolean hasLeader;
+
+    /** Whether a list has lacked this instance. The wait then begins again when a list first names the instance. */
     private boolean wasUnlisted;
 
     public GroupOutlook(Duration settle, LongSupplier nanoTime) {
@@ -35,7 +48,7 @@ public final class GroupOutlook {
         this.sinceNanos = nanoTime.getAsLong();
     }
 
-    /** The node opens. */
+    /** Starts the clock, and follows the node's leadership. Called when the node starts. */
     public synchronized void follow(Flux<Leadership> changes) {
         sinceNanos = nanoTime.getAsLong();
         changes.onErrorComplete().subscribe(this::changed);
@@ -48,16 +61,21 @@ public final class GroupOutlook {
         }
     }
 
-    /** For an instance that does not serve at the moment. */
+    /**
+     * Returns whether a group can still be expected. Call this only for an instance that does not serve at the moment.
+     */
     public synchronized boolean isGroupComing(DiscoveryStatus status) {
         if (!status.readyToServe()) {
-            return false; // a rollout that goes by the health must not stop those that have the state
+            // Health must fail here, or a rollout that relies on health would stop the instances that have the state.
+            return false;
         }
         if (hasLeader && status.phase() != DiscoveryStatus.Phase.JOINING) {
-            return true; // the news of the loss is on its way
+            // The leader has only just been lost, and the leadership stream has yet to report that.
+            return true;
         }
         if (status.group() != null) {
-            // The list has to drop the dead, the survivors settle, and so does an instance that comes back late.
+            // The instance has had a group. Recovery may take three settle times: the list drops the dead instances,
+            // the survivors settle, and then an instance that comes back late settles too.
             return isWithin(settle.multipliedBy(3).plus(RECOVERY));
         }
         String own = status.address();
@@ -65,6 +83,8 @@ public final class GroupOutlook {
             wasUnlisted = true;
             return isWithin(settle);
         }
+        // The instance waits for its first group. In a first rollout, each old instance that leaves the list is
+        // progress.
         if (firstListed.isEmpty()) {
             firstListed.addAll(status.listed());
             sinceNanos = wasUnlisted ? nanoTime.getAsLong() : sinceNanos;

@@ -4,7 +4,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Describes the property to editors. The conditions read it before anything is bound.
+ * Puts {@code reactor-raft.standalone} into the configuration metadata, so that IDEs can complete and explain it. The
+ * starter does not take the value from this record, because its conditions need the value before properties are bound.
  *
  * @param standalone Whether this instance is a group of one, without port or directory, whatever else is set. For laptops and tests:
  *     every instance with this property leads.
