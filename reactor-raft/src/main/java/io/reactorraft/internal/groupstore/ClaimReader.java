@@ -12,15 +12,23 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads the claims for the next group, and finds out whether the state machines can use them. No member may run meanwhile.
+ * Reads the claims that {@link ClaimWriter} has stored, for an instance that is about to begin the next group. The
+ * saved state may be several seconds old, so without the claims the next group could repeat a firing of a job.
  *
- * <p><b>Threads.</b> The control queue.
+ * <p>The reader applies the changes in the group's record to the base, which is the blob with the older claims. It then
+ * lets each {@link Claimant} check the result. So a program that cannot use the claims fails before its takeover has
+ * changed the store.
+ *
+ * <p><b>Threads.</b> Runs on the control queue, and calls the state machines on the apply thread. No member may run on
+ * this instance meanwhile.
  */
 public final class ClaimReader {
 
     private final StoreContext context;
     private final Blobs blobs;
-    private @Nullable StoredBlob latest; // it may have many pieces, and is read ahead of the takeover
+
+    /** The base that was read last. A base may have many pieces, so it is read ahead of the takeover and cached. */
+    private @Nullable StoredBlob cachedBase;
 
     private record StoredBlob(BlobName name, StoredClaims claims) {}
 
@@ -29,7 +37,10 @@ public final class ClaimReader {
         this.blobs = blobs;
     }
 
-    /** All claims that this record stands for, by the name of each part. */
+    /**
+     * Emits all claims of this record, by the name of the part and then by the name of the claim. An error clears the
+     * cache, because an operator may repair the pieces before the next attempt.
+     */
     public Mono<Map<String, Map<String, byte[]>>> read(GroupRecord record) {
         Mono<StoredClaims> base = record.hasClaimsBase()
                 ? Mono.defer(() -> readBase(record.getClaimsBase()))
@@ -37,16 +48,16 @@ public final class ClaimReader {
         return base.publishOn(context.threads().apply())
                 .map(older -> checked(merged(List.of(older, record.getClaims()))))
                 .publishOn(context.control())
-                .doOnError(error -> forget()); // an operator may mend the pieces
+                .doOnError(error -> forget());
     }
 
-    /** Frees the memory. */
+    /** Frees the memory of the cached base. */
     public void forget() {
-        latest = null;
+        cachedBase = null;
     }
 
     private Mono<StoredClaims> readBase(BlobName name) {
-        StoredBlob known = latest;
+        StoredBlob known = cachedBase;
         if (known != null && known.name().equals(name)) {
             return Mono.just(known.claims());
         }
@@ -54,7 +65,7 @@ public final class ClaimReader {
         return blobs.read(Blobs.CLAIMS, name)
                 .map(bytes -> Envelope.parse(firstPiece, StoredClaims.parser(), bytes))
                 .switchIfEmpty(Mono.error(() -> UnreadableException.damaged(firstPiece, "it is missing")))
-                .doOnNext(claims -> latest = new StoredBlob(name, claims));
+                .doOnNext(claims -> cachedBase = new StoredBlob(name, claims));
     }
 
     private static Map<String, Map<String, byte[]>> merged(List<StoredClaims> oldestFirst) {
@@ -69,7 +80,7 @@ public final class ClaimReader {
         return all;
     }
 
-    /** Apply thread. */
+    /** Returns the claims, or throws if a state machine refuses them. Runs on the apply thread. */
     private Map<String, Map<String, byte[]>> checked(Map<String, Map<String, byte[]>> all) {
         context.machines().all().forEach(part -> {
             Map<String, byte[]> stored = all.get(part.name());

@@ -13,36 +13,61 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Puts the claims into the group's record, so that each is stored only if the group is still the recorded one. The record has only the
- * latest changes. It names a blob, the base, which begins with all claims and gets the older changes as further pieces. So a change costs
- * the same however many claims there are.
+ * Adds the state machines' claims to the next version of the group's record, for {@link Renewals} and
+ * {@link LastWrite}. Claims are the facts that must survive a crash of all instances, such as the firings that jobs
+ * have taken. They are part of the record's compare-and-set, so a group that was replaced cannot store a claim.
  *
- * <p><b>Threads.</b> The control queue, and one call at a time.
+ * <p>The record is written at least once a second, so it must stay small even with thousands of jobs. It therefore
+ * holds only the latest changes, and names a blob, the <i>base</i>. A base begins with a copy of all claims. Older
+ * changes are appended to the base as further pieces, and a full base is replaced by a new copy. So the average number
+ * of bytes written for a change does not grow with the number of claims.
+ *
+ * <p><b>Threads.</b> Runs on the control queue. Only one call may be under way at a time.
  */
 final class ClaimWriter {
 
-    /** A record of this size may be written each second for ever. */
-    static final int RESTING_BYTES = 768;
+    /**
+     * A record up to this size is cheap enough to be written every second, so its changes need not move to the base.
+     */
+    static final int IDLE_RECORD_BYTES = 768;
 
-    /** The changes move to the base once the writes have carried so many bytes of them beyond that size. */
+    /** The changes move from the record to the base once {@link #carriedBytes} reaches this limit. */
     static final int MAX_CARRIED_BYTES = 4 << 10;
 
-    /** A base gets one piece for so many of its first bytes, and is then written anew. That is a piece's share of the cost. */
+    /**
+     * A base may get one further piece for each this many bytes of its initial size. A large base is therefore
+     * rewritten less often, and each piece bears the same share of the cost of a rewrite.
+     */
     static final int BYTES_PER_PIECE = 2 << 10;
 
-    /** A small base gets so many pieces all the same, since a new one costs further calls. */
+    /** Even a small base may get this many further pieces, because a new base costs extra calls to the store. */
     static final int MIN_ADDED_PIECES = 16;
 
-    /** The next group reads each piece before it begins. */
+    /** Limits the further pieces of a large base, because the next group must read every piece before it begins. */
     static final int MAX_ADDED_PIECES = 2_048;
 
     private final Blobs blobs;
     private final String memberId;
+
+    /** The base that this writer has written, or null while all claims go into the record itself. */
     private @Nullable StoredBlob base;
-    private @Nullable Addition addition;
+
+    /** The latest append to the base, until a stored record is seen to name the extended base. */
+    private @Nullable Addition pendingAddition;
+
+    /**
+     * The bytes of changes that records have carried beyond {@link #IDLE_RECORD_BYTES}, summed over all writes since
+     * changes last moved to the base.
+     */
     private long carriedBytes;
 
-    /** A blob that has the claims of this inventory, and the name with which the blob began. */
+    /**
+     * A base in the store.
+     *
+     * @param name the present name, which includes all appended pieces
+     * @param inventory the claims that result from reading all pieces
+     * @param first the name before any piece was appended
+     */
     private record StoredBlob(BlobName name, Inventory inventory, BlobName first) {
 
         boolean isFull() {
@@ -52,7 +77,7 @@ final class ClaimWriter {
         }
     }
 
-    /** The latest bytes of a base, until a stored record names them. */
+    /** Bytes to append to the base, and the base that results from the append. */
     private record Addition(StoredBlob result, ByteString bytes) {}
 
     ClaimWriter(Blobs blobs, String memberId) {
@@ -60,35 +85,45 @@ final class ClaimWriter {
         this.memberId = memberId;
     }
 
-    /** The blob may be gone: another leader has written the record, or the store was turned back. */
+    /** Stops building on the present base. Called when the store was turned back, and so may have lost the base. */
     void forgetBase() {
         base = null;
-        addition = null;
+        pendingAddition = null;
     }
 
-    /** {@code record} continues the one that the store has. */
+    /**
+     * Puts the inventory's claims into the record, and first writes to the base if that is due. The builder must be
+     * derived from the record that is in the store. The caller then replaces the stored record.
+     */
     Mono<GroupRecord.Builder> into(GroupRecord.Builder record, Inventory now) {
-        Addition open = addition;
+        Addition open = pendingAddition;
         if (open != null && !record.getClaimsBase().equals(open.result().name())) {
-            // The failed write may still land, so its piece can never get other bytes.
+            // The last append, or the write of the record after it, has failed. The piece may exist or may still land,
+            // so it must never get other bytes. Repeat the same append before adding anything.
             return append(open).then(Mono.defer(() -> place(record, now)));
         }
-        addition = null;
+        pendingAddition = null;
         return place(record, now);
     }
 
-    /** For the last write of a stop, which has little time and is not repeated each second. */
+    /**
+     * Works like {@link #into} for the last write of a stop, but leaves all changes in the record if they fit. A stop
+     * has little time for extra calls, and its record is not rewritten every second.
+     */
     Mono<GroupRecord.Builder> intoLast(GroupRecord.Builder record, Inventory now) {
         GroupRecord.Builder whole = withChanges(record.clone(), now);
         return whole.getClaims().getSerializedSize() <= Blobs.PIECE_BYTES ? Mono.just(whole) : into(record, now);
     }
 
+    /**
+     * Decides where the changes go: they stay in the record, are appended to the base, or become part of a new base.
+     */
     private Mono<GroupRecord.Builder> place(GroupRecord.Builder record, Inventory now) {
         StoredClaims changes = withChanges(record, now).getClaims();
         if (changes.getPartsList().stream().allMatch(part -> part.getValuesCount() + part.getRemovedCount() == 0)) {
             return Mono.just(record);
         }
-        int excess = Math.max(0, record.build().getSerializedSize() - RESTING_BYTES);
+        int excess = Math.max(0, record.build().getSerializedSize() - IDLE_RECORD_BYTES);
         carriedBytes += Math.min(excess, changes.getSerializedSize());
         StoredBlob known = base;
         boolean isFull = known != null && known.isFull();
@@ -105,13 +140,13 @@ final class ClaimWriter {
     }
 
     private Mono<Void> append(Addition next) {
-        addition = next;
+        pendingAddition = next;
         return blobs.append(Blobs.CLAIMS, next.result().name(), next.bytes())
                 .doOnSuccess(done -> written(next.result()));
     }
 
     private Mono<Void> writeBase(Inventory now) {
-        addition = null;
+        pendingAddition = null;
         ByteString all = difference(now, Map.of()).toByteString();
         return blobs.write(Blobs.CLAIMS, now.position(), memberId, all)
                 .doOnNext(name -> written(new StoredBlob(name, now, name)))
@@ -131,6 +166,7 @@ final class ClaimWriter {
                         .setClaims(difference(now, known.inventory().parts()));
     }
 
+    /** Returns the claims that were added, changed or removed since the earlier claims. */
     private static StoredClaims difference(Inventory now, Map<String, Claimant.Claims> before) {
         StoredClaims.Builder all = StoredClaims.newBuilder().setPosition(now.position());
         now.parts().forEach((name, claims) -> {

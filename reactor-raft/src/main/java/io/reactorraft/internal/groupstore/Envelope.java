@@ -7,7 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** The bytes of every record: the format's version, a CRC-32C of version, name and body, and the body. Numbers are big-endian. */
+/**
+ * Wraps every value in the store in a header, so that a damaged record or a record of a later format is refused instead
+ * of being misread. A value consists of the format version, a CRC-32C and the body. Both numbers have four bytes and
+ * are big-endian.
+ *
+ * <p>The checksum covers the format version, the record's name and the body, so it also detects a value that was copied
+ * to another name. This class has no state, and any thread may call it.
+ */
 final class Envelope {
 
     static final int FORMAT = 1;
@@ -22,7 +29,10 @@ final class Envelope {
         return sealed.flip();
     }
 
-    /** The body. Later formats keep the head, so that damage is told from a later release. */
+    /**
+     * Checks the header and returns the body, or throws an {@link UnreadableException}. Later formats must keep the
+     * header, so that the checksum can distinguish damage from a record of a later release.
+     */
     static ByteString open(String name, ByteBuffer sealed) {
         if (sealed.remaining() < HEAD_BYTES) {
             throw UnreadableException.damaged(name, "it has " + sealed.remaining() + " bytes");

@@ -11,17 +11,25 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the state machines have promised, at one index.
+ * The claims of all state machines, taken at one applied index. The leader takes an inventory on the apply thread for
+ * each renewal and for its last write. The control queue can then build the record from consistent values while the
+ * state machines go on.
  *
+ * @param position the position of the state at which the inventory was taken
  * @param parts the claims of each {@link Claimant}, by the name of its part
- * @param changes differs from that of an earlier inventory of this member if the state is worth saving again
+ * @param changes a fingerprint of the state. If two inventories of one member differ here, {@link StateSaver} saves the
+ *     state again
  */
 record Inventory(StatePosition position, SortedMap<String, Claimant.Claims> parts, List<Object> changes) {
 
-    /** More tokens than a group gives out under one renewal, and fewer than the clock's microseconds make up for before a takeover. */
+    /**
+     * How far the record's ceiling lies above the highest fencing token. A group gives out fewer tokens under one
+     * renewal, so the next group can safely begin at the ceiling. A takeover also raises the ceiling to the clock's
+     * microseconds. On that scale the margin is 20 s, which is less than the default wait for a dead group.
+     */
     static final long TOKENS_AHEAD = 20_000_000;
 
-    /** Apply thread. */
+    /** Takes an inventory. Must be called on the apply thread. */
     static Inventory of(Machines<?, ?> machines, AppliedView view) {
         SortedMap<String, Claimant.Claims> parts = new TreeMap<>();
         List<Object> changes =
@@ -38,11 +46,15 @@ record Inventory(StatePosition position, SortedMap<String, Claimant.Claims> part
         return new Inventory(Positions.of(view), parts, changes);
     }
 
+    /** Returns whether any process holds a grant, such as a lock. */
     boolean isHeld() {
         return parts.values().stream().anyMatch(Claimant.Claims::isHeld);
     }
 
-    /** Sets how long holders may go on, and raises the ceiling of the tokens. */
+    /**
+     * Writes the two bounds that the next group must respect: how long a holder may rely on its grant after the lease,
+     * and the ceiling of the fencing tokens.
+     */
     GroupRecord.Builder boundsInto(GroupRecord.Builder record) {
         long hold = parts.values().stream()
                 .mapToLong(each -> each.longestHold().toMillis())

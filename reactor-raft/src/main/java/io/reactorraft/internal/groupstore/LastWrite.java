@@ -21,49 +21,61 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * What an instance leaves in the store when it stops. It saves its state unless a leader goes on with that state. The last leader also
- * marks the record, so that the next group need not wait for the lease.
+ * Makes an instance's final writes to the store when the instance stops in order. {@code RecordSource} runs it.
  *
- * <p><b>Threads.</b> The control queue, after the member has stopped.
+ * <p>The instance saves its state, because the changes since the last periodic save would be lost if all instances
+ * stop. If the instance is the leader and the other members cannot go on, it also marks the group as ended. The next
+ * group then need not wait for the lease to run out.
+ *
+ * <p><b>Threads.</b> Runs on the control queue, after the member has stopped.
  */
 public final class LastWrite {
 
-    /** Beyond the grace of the stop. */
+    /** How long the final writes may take, in addition to the grace period of the stop. */
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** A save that takes longer may use up the patience. So the end of the group is then marked beside the save. */
+    /**
+     * If the save takes longer than this, the end of the group is marked while the save goes on. Otherwise a slow save
+     * could use up {@link #TIMEOUT}, and the end would never be marked.
+     */
     static final Duration MARK_AFTER = Duration.ofSeconds(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(LastWrite.class);
-    private static final Duration RETRY = Duration.ofMillis(100);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private final StoreAccess store;
     private final StoreContext context;
     private final String id;
+
+    /** The term in which the member led when it stopped, or 0 if it did not lead. */
     private final long ledTerm;
-    private final boolean hasLeader;
+
+    /** Whether another member leads, and has renewed the lease a moment ago. */
+    private final boolean hasOtherLeader;
+
     private final @Nullable Renewals renewals;
 
-    /** Ends the member's lease. */
+    /** Notes the member's role, and then ends its lease, so that no further renewal competes with the final writes. */
     public LastWrite(StoreAccess store, String id, MemberLease lease) {
         this.store = store;
         this.context = store.context();
         this.id = id;
         this.ledTerm = lease.electedTerm();
-        this.hasLeader = ledTerm == 0 && store.health().isRenewed();
+        this.hasOtherLeader = ledTerm == 0 && store.health().isRenewed();
         this.renewals = lease.renewals();
         lease.end();
     }
 
     /**
-     * Never fails.
+     * Makes the final writes. The result never fails: an error is logged, and the stop goes on.
      *
-     * @param remains what the state machines hold; empty: nothing of use
-     * @param lastIndex of the member's log
+     * @param remains the state that the state machines hold, or empty if they hold no usable state
+     * @param lastIndex the last index of the member's log
      */
     public Mono<Void> run(Mono<AppliedView> remains, long lastIndex) {
+        // A member that has no vote need not save while another member leads: the group goes on with the state.
         Mono<Void> steps = remains.publishOn(context.control())
-                .filter(state -> !hasLeader || state.roster().voters().contains(id))
+                .filter(state -> !hasOtherLeader || state.roster().voters().contains(id))
                 .flatMap(state -> leave(state, lastIndex))
                 .then(Mono.defer(this::giveUnusedRecordBack));
         return context.within(TIMEOUT, steps)
@@ -83,6 +95,10 @@ public final class LastWrite {
                 why);
     }
 
+    /**
+     * Marks the group as ended if this instance has taken the record over, but stops before the first renewal. That
+     * group has never served, so the next instance need not wait for its lease.
+     */
     private Mono<Void> giveUnusedRecordBack() {
         return store.record().latest().isUnusedBy(id)
                 ? change(seen -> Mono.justOrEmpty(
@@ -92,6 +108,7 @@ public final class LastWrite {
                 : Mono.empty();
     }
 
+    /** Saves the state and has the record name it. The last leader marks the end of the group in the same write. */
     private Mono<Void> leave(AppliedView state, long lastIndex) {
         GroupOrigin group = Origins.of(state.roster());
         boolean isLast = ledTerm != 0 && !canOthersGoOn(state.roster());
@@ -101,12 +118,14 @@ public final class LastWrite {
             if (isLast && seen.mayBeRenewedBy(group, ledTerm)) {
                 return ended(seen, record.build(), state, lastIndex);
             }
+            // If the early mark has ended the group already, the record only has to learn that the state is final.
             return Mono.just(
                     isLast && seen.wasEndedBy(group, ledTerm)
                             ? record.setStateIsFinal(isFinal(record.getState(), state, lastIndex))
                             : record);
         });
-        // The next group begins at this mark. It yields to this instance, whose port answers until the save is over.
+        // The mark allows the next group to begin, but does not lose the state: the next instance yields to this
+        // instance, whose port answers until the save is over.
         Mono<Void> earlyMark = context.pause(MARK_AFTER)
                 .filter(due -> isLast)
                 .flatMap(due -> write.apply(Optional.empty()))
@@ -116,10 +135,15 @@ public final class LastWrite {
                 .flatMap(write);
     }
 
+    /** Returns whether the saved state covers the leader's whole log, so that no member can have a newer state. */
     private static boolean isFinal(BlobName saved, AppliedView state, long lastIndex) {
         return state.index() >= lastIndex && saved.getPosition().equals(Positions.of(state));
     }
 
+    /**
+     * Returns whether the group survives this stop. It does if the voters that stay are a majority, or if the record
+     * allows the other of two voters to go on alone.
+     */
     private boolean canOthersGoOn(Roster roster) {
         List<String> staying = roster.all().stream()
                 .filter(each -> !each.getLearner()
@@ -133,7 +157,10 @@ public final class LastWrite {
         return staying.size() > roster.voters().size() / 2 || breaksTheTie;
     }
 
-    /** Empty if the store has a state that is as new, or if this state cannot be captured. */
+    /**
+     * Writes the state to a blob, and emits the blob's name. The result is empty if the store has a state that is at
+     * least as new, or if the state cannot be captured.
+     */
     private Mono<BlobName> save(AppliedView state) {
         StatePosition position = Positions.of(state);
         if (!Positions.isNewer(
@@ -144,10 +171,11 @@ public final class LastWrite {
                 .flatMap(bytes -> bytes)
                 .doOnError(error -> notSaved(StoreContext.reason(error)))
                 .onErrorComplete()
-                .flatMap(bytes -> persistently(
+                .flatMap(bytes -> withRetries(
                         store.blobs().write(Blobs.STATE, position, id, bytes).doOnError(store.health()::failed)));
     }
 
+    /** Builds the record of an ended group, with the final claims and a lease of zero. */
     private Mono<GroupRecord.Builder> ended(RecordVersion seen, GroupRecord before, AppliedView state, long lastIndex) {
         return onApplyThread(() -> Inventory.of(context.machines(), state)).flatMap(inventory -> {
             GroupRecord.Builder record = inventory
@@ -155,15 +183,19 @@ public final class LastWrite {
                     .setLeaseMillis(0)
                     .setStateIsFinal(isFinal(before.getState(), state, lastIndex));
             ClaimWriter claims = renewals == null ? new ClaimWriter(store.blobs(), id) : renewals.claimsAfter(seen);
-            // An entry that is not applied here may have granted a lock on another member.
+            // The next group may begin at once only if no process holds a lock. An entry that is not applied here may
+            // have granted a lock on another member.
             boolean mayBeHeld = inventory.isHeld() || state.index() < lastIndex;
             return claims.intoLast(mayBeHeld ? record : record.setHoldMillis(0), inventory);
         });
     }
 
-    /** Reads and replaces the record until the edit is in, or is empty. */
+    /**
+     * Reads, edits and replaces the record, and starts again if another write came first. Nothing is written if the
+     * edit is empty or changes nothing.
+     */
     private Mono<Void> change(Function<RecordVersion, Mono<GroupRecord.Builder>> edit) {
-        return persistently(store.record()
+        return withRetries(store.record()
                         .read()
                         .flatMap(seen -> edit.apply(seen)
                                 .map(GroupRecord.Builder::build)
@@ -180,11 +212,12 @@ public final class LastWrite {
                 .then();
     }
 
-    private <T> Mono<T> persistently(Mono<T> step) {
+    /** Retries the step until {@link #TIMEOUT} cancels it. An unreadable record fails at once: no retry repairs it. */
+    private <T> Mono<T> withRetries(Mono<T> step) {
         return step.retryWhen(
                 Retry.from(failures -> failures.concatMap(each -> each.failure() instanceof UnreadableException
                         ? Mono.<Long>error(each.failure())
-                        : context.pause(RETRY))));
+                        : context.pause(RETRY_PAUSE))));
     }
 
     private <T> Mono<T> onApplyThread(Supplier<T> work) {

@@ -24,29 +24,49 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * One member's part in the lease. While the member leads, it has {@link Renewals}. Otherwise it asks its leader, so the calls to the store
- * do not grow with the group.
+ * Connects one Raft member to the group's lease in the store. Winning an election is not enough to serve, because
+ * another group may have replaced this group. So the runtime asks this class, as its {@link GroupLease}, whether the
+ * leader may serve. {@code RecordSource} creates one object for each membership.
  *
- * <p><b>Threads.</b> The methods of {@link GroupLease}, and {@link #awaitStored}, on any thread; the others on the control queue.
+ * <p>While the member leads, this class runs the {@link Renewals} of the term, and answers the followers' questions
+ * about the lease. While the member follows, this class asks the leader instead of the store, so the load on the store
+ * does not grow with the group. A leader that cannot renew hands over to a follower that reaches the store.
+ *
+ * <p><b>Threads.</b> Any thread may call the methods of {@link GroupLease} and {@link #awaitStored}. The other methods
+ * run on the control queue.
  */
 public final class MemberLease implements GroupLease {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberLease.class);
-    private static final Duration RETRY = Duration.ofMillis(50);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
-    /** A leader hands over after so long without a renewal, which leaves time for one call that hangs. */
+    /**
+     * A leader hands over after this time without a renewal. The time is long enough for one call to hang until its
+     * timeout, and to be retried.
+     */
     private static final Duration HANDOVER_AFTER = Duration.ofMillis(4_500);
 
     private final StoreAccess store;
     private final StoreContext context;
     private final String id;
-    private final Map<String, Runnable> heldReads = new ConcurrentHashMap<>(); // of members, which bounds it
-    private final Map<String, Long> reachedStoreNanos = new ConcurrentHashMap<>(); // of members, likewise
+
+    /** The latest read of each peer that waits for the lease. Only members are entered, which bounds the map. */
+    private final Map<String, Runnable> waitingReads = new ConcurrentHashMap<>();
+
+    /** When each member last reported that it reaches the store. Only members are entered here, too. */
+    private final Map<String, Long> reachedStoreNanos = new ConcurrentHashMap<>();
     private volatile @Nullable LocalNode<?, ?> node;
     private volatile @Nullable Renewals renewals;
+
+    /** The voters that renewals name as having every committed entry, or null to keep the record's names. */
     private volatile @Nullable WholeVoters vouched;
+
     private volatile long electedTerm;
+
+    /** Whether the membership is over. An election that is reported later must not start renewals. */
     private boolean hasEnded;
+
+    /** When this member last began a handover because it could not renew, or null if it never did. */
     private @Nullable Long handedOverNanos;
 
     public MemberLease(StoreAccess store, String id) {
@@ -55,7 +75,7 @@ public final class MemberLease implements GroupLease {
         this.id = id;
     }
 
-    /** The member is about to start. */
+    /** Attaches the member, just before the member starts. */
     public void begin(LocalNode<?, ?> member) {
         node = member;
         member.ready().subscribe(nothing -> {}, endedBefore -> {}, store.health()::caughtUp);
@@ -79,6 +99,7 @@ public final class MemberLease implements GroupLease {
         }
     }
 
+    /** Ends the renewals of the previous term, and starts the renewals of this term unless the term is 0. */
     private void lead(long term) {
         Renewals before = renewals;
         Renewals next =
@@ -86,7 +107,7 @@ public final class MemberLease implements GroupLease {
         renewals = next;
         if (before != null) {
             before.end();
-            heldReads.clear();
+            waitingReads.clear();
             reachedStoreNanos.clear();
         }
         if (next != null) {
@@ -104,12 +125,12 @@ public final class MemberLease implements GroupLease {
         return electedTerm != 0;
     }
 
-    /** The term in which this member leads, or led when it stopped; 0: none. */
+    /** Returns the term in which this member leads, or led when it stopped. Returns 0 otherwise. */
     long electedTerm() {
         return electedTerm;
     }
 
-    /** Null unless this member leads, or led when it stopped. */
+    /** Returns the renewals if this member leads, or led when it stopped. Returns null otherwise. */
     @Nullable
     Renewals renewals() {
         return renewals;
@@ -120,14 +141,15 @@ public final class MemberLease implements GroupLease {
         if (holds(electedTerm)) {
             read.run();
         } else if (isMember(peerId)) {
-            heldReads.put(peerId, read);
+            waitingReads.put(peerId, read);
+            // A renewal may have succeeded on another thread since the check above.
             releaseReads();
         }
     }
 
     private void releaseReads() {
-        for (String peerId : List.copyOf(heldReads.keySet())) {
-            Runnable read = holds(electedTerm) ? heldReads.remove(peerId) : null;
+        for (String peerId : List.copyOf(waitingReads.keySet())) {
+            Runnable read = holds(electedTerm) ? waitingReads.remove(peerId) : null;
             if (read != null) {
                 read.run();
             }
@@ -154,7 +176,10 @@ public final class MemberLease implements GroupLease {
         return true;
     }
 
-    /** Until the record names the follower, a crash of the leader ends the group. So the first renewal that vouches is sent at once. */
+    /**
+     * Sets the voters that the next renewals name as whole. Until the record names the follower of two voters, a crash
+     * of the leader ends the group. So the first renewal that names both voters is sent at once.
+     */
     @Override
     public void vouch(@Nullable WholeVoters whole) {
         boolean isFirst = namesBoth(whole) && !namesBoth(vouched);
@@ -190,6 +215,11 @@ public final class MemberLease implements GroupLease {
         return store.secrets().admits(newcomer, proof);
     }
 
+    /**
+     * Reports the state of the lease to a member. If the question has an index, the leader first tries to store the
+     * claims up to that index. A new leader refuses a plain question while its first renewal is under way, so the
+     * follower keeps the previous report instead of concluding that the lease is lost.
+     */
     @Override
     public Mono<LeaseReport> answer(String peerId, LeaseQuestion question) {
         return Mono.defer(() -> {
@@ -207,7 +237,10 @@ public final class MemberLease implements GroupLease {
                 .subscribeOn(context.control());
     }
 
-    /** A question that waits for a write says nothing of the store. */
+    /**
+     * Notes whether the peer reaches the store. A question from {@link #awaitStored} never carries that information, so
+     * such a question leaves the note unchanged.
+     */
     private void noteReach(String peerId, LeaseQuestion question) {
         if (question.getReachesStore()) {
             reachedStoreNanos.keySet().removeIf(known -> !isMember(known));
@@ -223,7 +256,11 @@ public final class MemberLease implements GroupLease {
         return reached != null && context.since(reached).compareTo(LeaseTimes.RENEWAL.multipliedBy(2)) < 0;
     }
 
-    private void handOverIfCutOff(Renewals own, String heir) {
+    /**
+     * Hands over to a member that reaches the store, if this leader has not renewed for too long. Otherwise one broken
+     * connection would stop the locks and jobs of all instances.
+     */
+    private void handOverIfCutOff(Renewals own, String successor) {
         boolean isDue =
                 handedOverNanos == null || context.since(handedOverNanos).compareTo(HANDOVER_AFTER) >= 0;
         if (isDue && own.unrenewedFor().compareTo(HANDOVER_AFTER) >= 0) {
@@ -232,9 +269,10 @@ public final class MemberLease implements GroupLease {
                     "{}/{} hands leadership to {}, which reaches the store: {}",
                     context.groupId(),
                     id,
-                    heir,
+                    successor,
                     whyNotHeld());
-            member().handOverUrgently(heir).onErrorComplete().subscribe(); // the heir asks again
+            // A failure can be ignored: the successor keeps asking, which leads to another attempt.
+            member().handOverUrgently(successor).onErrorComplete().subscribe();
         }
     }
 
@@ -242,7 +280,11 @@ public final class MemberLease implements GroupLease {
         return Mono.defer(() -> isElected() ? answer(id, question.build()) : member().askLeader(question.build()));
     }
 
-    /** Asks the leader how the lease stands. Never fails. */
+    /**
+     * Asks the leader for the state of the lease, and passes the report to {@link StoreHealth}. The result never fails.
+     *
+     * @param reachesStore whether this member's own reads of the store succeed, so that it can offer to lead
+     */
     public Mono<Void> refresh(boolean reachesStore) {
         return context.within(
                         LeaseTimes.RENEWAL,
@@ -255,14 +297,18 @@ public final class MemberLease implements GroupLease {
                 .then();
     }
 
-    /** As {@code SelfManagedGroup.awaitStored}, for a command of this member's group. Signals on the control queue. */
+    /**
+     * Completes once the store has the claims of all entries up to this index of the member's group. This implements
+     * {@code SelfManagedGroup.awaitStored}. The leader is asked repeatedly until the request timeout, since a write may
+     * fail or the leader may change. The result signals on the control queue.
+     */
     public Mono<Void> awaitStored(long index) {
         Mono<LeaseReport> stored = context.within(
                         GroupStore.PATIENCE,
                         askLeader(LeaseQuestion.newBuilder().setStoreIndex(index)))
                 .filter(report -> report.getStoredIndex() >= index)
                 .onErrorComplete(error -> !hasEnded)
-                .repeatWhenEmpty(tries -> tries.concatMap(each -> context.pause(RETRY)));
+                .repeatWhenEmpty(tries -> tries.concatMap(each -> context.pause(RETRY_PAUSE)));
         return context.within(context.config().requestTimeout(), stored)
                 .onErrorMap(error -> new RaftException.OutcomeUnknown(
                         "the group has applied the command, and the store has not confirmed it: "
@@ -271,7 +317,7 @@ public final class MemberLease implements GroupLease {
                 .then();
     }
 
-    /** The membership is over. */
+    /** Stops renewing for good, because the membership is over. */
     public void end() {
         hasEnded = true;
         lead(0);

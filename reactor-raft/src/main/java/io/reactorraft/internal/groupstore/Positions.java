@@ -6,7 +6,12 @@ import io.reactorraft.proto.StatePosition;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** Orders the states of all groups that a record has seen. */
+/**
+ * Compares the positions of states, also across the successive groups of one record. An index alone is meaningful only
+ * within one group. So a position is ordered by the first term of its group, which rises with each takeover, and then
+ * by its index. The order decides which state is saved, loaded or removed, and which instance should begin the next
+ * group.
+ */
 public final class Positions {
 
     private static final Comparator<StatePosition> ORDER =
@@ -21,7 +26,7 @@ public final class Positions {
                 .build();
     }
 
-    /** No state is older than every state. */
+    /** Returns the position of this state. Null means that there is no state, and gives the lowest position. */
     public static StatePosition of(@Nullable AppliedView state) {
         return state == null ? of(0, 0) : of(Origins.of(state.roster()).getFirstTerm(), state.index());
     }

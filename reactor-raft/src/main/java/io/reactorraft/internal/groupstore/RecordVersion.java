@@ -6,13 +6,17 @@ import io.reactorraft.spi.GroupStore;
 import java.time.Duration;
 
 /**
- * The group's record, as one read or write has shown it.
+ * One version of the group's record, with what this instance knew about its age when it read or wrote the version.
+ * {@link SharedRecord} creates these immutable values. Their methods are the rules that say whether a leader may renew
+ * the lease, and whether another instance may take the record over.
  *
- * @param record the default instance if there is none
- * @param unrenewedFor since this renewal, at least. It is the record's age, or the time since this instance first saw the renewal
- * @param watchedFor for how long this instance has seen this renewal, since the last outage of the store
- * @param undisturbedFor the same, since its last failed call
- * @param lasts how long after a renewal the group, or a holder of its grants, may be at work
+ * @param version the version in the store, which the next compare-and-set expects
+ * @param record the content, or the default instance if the store has no record
+ * @param unrenewedFor a lower bound of the time since the last renewal. It is the record's age by the store's clock, or
+ *     the time since this instance first saw the renewal
+ * @param watchedFor how long this instance has seen the same renewal, counted anew after an outage of the store
+ * @param undisturbedFor how long this instance has seen the same renewal, counted anew after any failed call
+ * @param lasts how long after a renewal the group, or a holder of its grants, may still be working
  */
 public record RecordVersion(
         long version,
@@ -22,6 +26,7 @@ public record RecordVersion(
         Duration undisturbedFor,
         Duration lasts) {
 
+    /** The value before the first read. */
     static final RecordVersion NONE = new RecordVersion(
             GroupStore.ABSENT,
             GroupRecord.getDefaultInstance(),
@@ -30,7 +35,10 @@ public record RecordVersion(
             Duration.ZERO,
             Duration.ZERO);
 
-    /** The same, so much later. A replace shows whether the record has stayed the same. */
+    /**
+     * Returns this version as it would look after this much more time without a renewal. A takeover may rely on that
+     * assumption, because its compare-and-set fails if the record has changed.
+     */
     public RecordVersion after(Duration time) {
         return new RecordVersion(
                 version, record, unrenewedFor.plus(time), watchedFor.plus(time), undisturbedFor.plus(time), lasts);
@@ -40,47 +48,66 @@ public record RecordVersion(
         return new RecordVersion(version, record, time, watchedFor, undisturbedFor, lasts);
     }
 
-    /** Whether the record has the time of its own write. A leader of release 0.5 copies the time of an earlier write. */
+    /**
+     * Returns whether the time in the record was written with this version. A leader of release 0.5 copies the time of
+     * an earlier write, which would make its living group look dead.
+     */
     boolean isDated() {
         return record.hasWritten() && record.getWritten().getVersion() == version;
     }
 
-    /** Whether all work of the group has been over for so long. From zero on, a takeover is safe. */
+    /**
+     * Returns whether all work of the group has been over for at least this time. A takeover is safe as soon as this is
+     * true for zero.
+     */
     public boolean isOverFor(Duration time) {
         return unrenewedFor.compareTo(lasts.plus(time)) >= 0;
     }
 
-    /** Whether the group is over, and does not come back. After an outage a living group looks old, so its leader gets time to renew. */
+    /**
+     * Returns whether the group is over, and is not expected to come back. After an outage of the store, even the
+     * record of a living group is old. So the leader first gets time to renew, unless the group is marked as ended.
+     */
     public boolean hasExpired() {
         boolean hadTimeToRenew = record.getLeaseMillis() == 0 || undisturbedFor.compareTo(LeaseTimes.OVERDUE) >= 0;
         return isOverFor(Duration.ZERO) && hadTimeToRenew;
     }
 
-    /** Whether others have had so long to begin the next group. The record's age does not count, since they may not know it. */
+    /**
+     * Returns whether other instances have had this much time to begin the next group. Only the time that this instance
+     * has watched counts. The others may not know the record's age, and then have to wait for the whole lease.
+     */
     public boolean hasYieldedFor(Duration time) {
         return watchedFor.compareTo(lasts.plus(time)) >= 0;
     }
 
-    /** Whether a leader may still serve under this renewal. */
+    /** Returns whether a leader may still be serving under the last renewal. */
     public boolean mayServe() {
         return unrenewedFor.toMillis() < record.getLeaseMillis();
     }
 
-    /** Whether it names this group, and does not say that the group has ended. */
+    /** Returns whether the record names this group, and does not mark the group as ended. */
     public boolean names(GroupOrigin group) {
         return record.getOrigin().equals(group) && record.getLeaseMillis() > 0;
     }
 
-    /** Whether the leader of this term has marked the end of this group. */
+    /** Returns whether the leader of this term has marked this group as ended. */
     boolean wasEndedBy(GroupOrigin group, long term) {
         return record.getOrigin().equals(group) && record.getLeaseMillis() == 0 && record.getTerm() == term;
     }
 
-    /** Whether this member has taken the record over, and no leader has renewed it since. Then its group has never served. */
+    /**
+     * Returns whether this member has taken the record over, and no leader has renewed the record since. Such a group
+     * has never served.
+     */
     public boolean isUnusedBy(String id) {
         return record.getOrigin().getFounder().equals(id) && record.getRenewals() == 0;
     }
 
+    /**
+     * Returns whether the leader of this group and term may renew the record. A replaced group must not write into the
+     * record of the next group, and a deposed leader must not write older claims over newer claims.
+     */
     boolean mayBeRenewedBy(GroupOrigin group, long term) {
         return names(group) && record.getTerm() <= term;
     }

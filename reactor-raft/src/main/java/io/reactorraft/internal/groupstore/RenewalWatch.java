@@ -5,39 +5,60 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the times of a {@link RecordVersion}, all of which begin anew with each renewal.
+ * Measures how long the group's record has gone without a renewal. {@link SharedRecord} reports the outcome of each
+ * call, and gets the three durations of a {@link RecordVersion} from this class.
  *
- * <p><b>Threads.</b> The control queue.
+ * <p>A renewal restarts all three durations. They differ in how they treat failures of the store, so that an outage
+ * does not get a living group replaced, and a single failed call does not restart the whole wait for a dead group.
+ *
+ * <p><b>Threads.</b> Runs on the control queue.
  */
 final class RenewalWatch {
 
     private final StoreContext context;
+
+    /** When a call last showed the record, or null before the first such call. */
     private @Nullable Long lastSeenNanos;
+
+    /** When this instance first saw the present renewal. Failed calls do not reset this time. */
     private long firstSeenNanos;
+
+    /** How old the renewal already was at {@link #firstSeenNanos}, or zero if that is unknown. */
     private Duration ageWhenFirstSeen = Duration.ZERO;
+
     private boolean lacksAge;
+
+    /** The start of {@link RecordVersion#watchedFor()}. */
     private long watchedNanos;
+
+    /** The start of {@link RecordVersion#undisturbedFor()}. */
     private long undisturbedNanos;
+
+    /** Whether any call has failed since the record was last seen. */
     private boolean hasFailed;
+
+    /** Whether a write was among the failed calls. */
     private boolean hasWriteFailed;
 
     RenewalWatch(StoreContext context) {
         this.context = context;
     }
 
-    /** A call has shown the record. */
+    /** Notes that a read or a write has shown the record. */
     void saw(boolean isSameRenewal) {
         long now = context.nanoTime();
         boolean isAfterGap = lastSeenNanos == null || now - lastSeenNanos > LeaseTimes.LEASE.toNanos();
         if (!isSameRenewal || lastSeenNanos == null) {
             firstSeenNanos = now;
             ageWhenFirstSeen = Duration.ZERO;
-            lacksAge = isAfterGap; // otherwise the renewal is younger than the last call
+            // Without a gap, the renewal happened after the previous call, so it cannot be old.
+            lacksAge = isAfterGap;
             watchedNanos = now;
             undisturbedNanos = now;
         } else if (hasFailed) {
             undisturbedNanos = now;
-            // A store that was away, or takes no writes, has kept the members from using their turn.
+            // While the store was away or refused writes, the surviving members could not take the record over. That
+            // time must not count as time for which this instance has yielded to them.
             watchedNanos = isAfterGap || hasWriteFailed ? now : watchedNanos;
         }
         lastSeenNanos = now;
@@ -45,19 +66,19 @@ final class RenewalWatch {
         hasWriteFailed = false;
     }
 
-    /** The store may have failed the leader, too. */
+    /** Notes a failed call. The leader's calls may have failed too, so the leader must get new time to renew. */
     void failed(boolean isWrite) {
         hasFailed = true;
         hasWriteFailed |= isWrite;
     }
 
-    /** Whether the renewal may be much older than this instance knows. */
+    /** Returns whether the renewal may be much older than measured here, so that the store's clock is worth reading. */
     boolean lacksAge() {
         return lacksAge;
     }
 
-    /** The renewal was sent at least so long ago. */
-    void hasAge(Duration age) {
+    /** Notes that the present renewal was sent at least this long ago. */
+    void setAge(Duration age) {
         Duration unseen = age.minus(context.since(firstSeenNanos));
         ageWhenFirstSeen = unseen.isNegative() ? Duration.ZERO : unseen;
         lacksAge = false;
@@ -67,7 +88,7 @@ final class RenewalWatch {
         return context.since(firstSeenNanos).plus(ageWhenFirstSeen);
     }
 
-    RecordVersion sighting(long version, GroupRecord record, Duration lasts) {
+    RecordVersion recordVersion(long version, GroupRecord record, Duration lasts) {
         return new RecordVersion(
                 version, record, unrenewedFor(), context.since(watchedNanos), context.since(undisturbedNanos), lasts);
     }

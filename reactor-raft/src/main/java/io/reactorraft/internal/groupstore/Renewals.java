@@ -20,19 +20,30 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The leader of one term renews the group's lease: once a second, and at once if somebody waits for a claim. One write is under way at a
- * time, and serves all who wait.
+ * Renews the group's lease for the leader of one term, and knows until when that leader may serve. Each renewal is a
+ * compare-and-set of the group's record. A group that was replaced therefore cannot renew, and stops granting locks.
+ * {@link MemberLease} creates one object for each term in which its member leads.
  *
- * <p><b>Threads.</b> The control queue; {@link #holds} on any thread.
+ * <p>A renewal also stores the claims, the members' addresses and the name of the latest saved state. It is sent once a
+ * second, and at once if a caller waits for a claim to be stored. Only one renewal is under way at a time, and all
+ * callers that arrive meanwhile share the next renewal.
+ *
+ * <p><b>Threads.</b> Runs on the control queue. Any thread may call {@link #holds}.
  */
 final class Renewals {
 
-    /** More elections than a group holds between two renewals. */
+    /**
+     * How far the record's ceiling lies above the present term. A group is assumed to hold fewer elections between two
+     * renewals, so the next group begins above every term of this group.
+     */
     static final long TERMS_AHEAD = 1_000;
 
-    private static final Duration RETRY = Duration.ofMillis(250);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
 
-    /** A state machine that is busy for longer must not cost the lease. It confirms no claim meanwhile. */
+    /**
+     * How long a renewal waits for the apply thread. A busy state machine must not cost the lease, so after this time
+     * the renewal is sent with the old claims, and confirms no new claim.
+     */
     private static final Duration INVENTORY_TIMEOUT = Duration.ofSeconds(1);
 
     private final StoreAccess store;
@@ -43,17 +54,40 @@ final class Renewals {
     private final Runnable renewed;
     private final ClaimWriter claims;
     private final StateSaver saver;
+
+    /** The renewal that is under way, or the pause after it. */
     private final Disposable.Swap work = Disposables.swap();
+
     private final Disposable.Swap sweep = Disposables.swap();
+
+    /** Completes when the next attempt to renew has ended, whether or not the attempt succeeded. */
     private Sinks.Empty<Void> nextTry = Sinks.empty();
+
+    /** The record as the last successful renewal wrote it. */
     private RecordVersion written = RecordVersion.NONE;
-    private boolean isCurrent;
-    private boolean rests;
-    private boolean isAwaited;
+
+    /** Whether the latest attempt has succeeded. If not, the next attempt must read the record first. */
+    private boolean lastTrySucceeded;
+
+    /** Whether the regular pause after a success is running. A request may cut only this pause short. */
+    private boolean isIdle;
+
+    /** Whether a caller has asked for a renewal since the latest attempt began. */
+    private boolean isRenewalRequested;
+
+    /** The applied index up to which the store has confirmed the claims. */
     private long storedIndex;
+
     private long renewedNanos;
+
+    /** When the lease ends by the monotonic clock. It is null before the first renewal, and after the term. */
     private volatile @Nullable Long untilNanos;
-    private volatile long untilMillis; // the monotonic clock stands still while a machine sleeps
+
+    /**
+     * When the lease ends by the wall clock. The monotonic clock stands still while a machine sleeps, so without this
+     * limit a leader could wake up and serve beside the next group.
+     */
+    private volatile long untilMillis;
 
     Renewals(
             StoreAccess store,
@@ -85,12 +119,12 @@ final class Renewals {
         return until == null || context.millis() > untilMillis ? 0 : Math.max(0, until - context.nanoTime());
     }
 
-    /** Since the latest renewal, or the election. */
+    /** Returns the time since the last successful renewal, or since the election if there was no renewal. */
     Duration unrenewedFor() {
         return context.since(renewedNanos);
     }
 
-    /** Whether this leader has just been elected, and has nothing to report yet. */
+    /** Returns whether this leader has just been elected, and has no renewal to report yet. */
     boolean isNew() {
         return untilNanos == null && unrenewedFor().compareTo(LeaseTimes.OVERDUE) < 0;
     }
@@ -103,7 +137,11 @@ final class Renewals {
                 .build();
     }
 
-    /** Completes once the claims up to this index are stored, or the next try has ended. */
+    /**
+     * Completes at once if the claims up to this index are stored, and otherwise after the next attempt to renew. An
+     * attempt that is already under way does not count, since its claims may be too old. The caller must check the
+     * outcome in {@link #report}.
+     */
     Mono<Void> tryToStore(long index) {
         if (index <= storedIndex) {
             return Mono.empty();
@@ -115,22 +153,24 @@ final class Renewals {
 
     /** Renews now, or right after the write that is under way. */
     void renewSoon() {
-        isAwaited = true;
-        if (rests) {
+        isRenewalRequested = true;
+        if (isIdle) {
             renew();
         }
     }
 
+    /** Makes one attempt to renew, and then schedules the next attempt. */
     void renew() {
         Sinks.Empty<Void> thisTry = nextTry;
         nextTry = Sinks.empty();
-        // This leader may have broken a tie since its last renewal.
-        boolean isKnown = isCurrent && store.record().latest().version() <= written.version();
+        // After a successful renewal the read can be skipped, unless this instance has seen a newer version since. That
+        // happens when this leader has broken a tie.
+        boolean isKnown = lastTrySucceeded && store.record().latest().version() <= written.version();
         Mono<RecordVersion> known =
-                isKnown ? Mono.just(written) : store.record().read().doOnNext(this::noticeLoss);
-        isCurrent = false;
-        isAwaited = false;
-        rests = false;
+                isKnown ? Mono.just(written) : store.record().read().doOnNext(this::forgetBlobsIfTurnedBack);
+        lastTrySucceeded = false;
+        isRenewalRequested = false;
+        isIdle = false;
         GroupOrigin group = Origins.of(member.applier().view().roster());
         work.update(known.filter(seen -> seen.mayBeRenewedBy(group, term))
                 .flatMap(this::write)
@@ -138,19 +178,21 @@ final class Renewals {
                 .onErrorComplete()
                 .then(Mono.defer(() -> {
                     thisTry.tryEmitEmpty();
-                    rests = isCurrent && !isAwaited;
-                    return context.pause(!isCurrent ? RETRY : rests ? untilNextRenewal() : Duration.ZERO);
+                    isIdle = lastTrySucceeded && !isRenewalRequested;
+                    return context.pause(!lastTrySucceeded ? RETRY_PAUSE : isIdle ? untilNextRenewal() : Duration.ZERO);
                 }))
                 .doOnCancel(thisTry::tryEmitEmpty)
                 .subscribe(due -> renew()));
     }
 
+    /** Returns the rest of the regular pause, which counts from when the last renewal was sent. */
     private Duration untilNextRenewal() {
         Duration left = LeaseTimes.RENEWAL.minus(LeaseTimes.SERVING.minusNanos(nanosLeft()));
         return left.isNegative() ? Duration.ZERO : left;
     }
 
-    private void noticeLoss(RecordVersion seen) {
+    /** Forgets this leader's blobs if the store has lost a confirmed renewal, since it may have lost the blobs too. */
+    private void forgetBlobsIfTurnedBack(RecordVersion seen) {
         if (seen.version() < written.version()
                 || seen.record().getRenewals() < written.record().getRenewals()) {
             claims.forgetBase();
@@ -159,6 +201,8 @@ final class Renewals {
     }
 
     private Mono<RecordVersion> write(RecordVersion before) {
+        // The lease counts from before the write. Other instances may start to count as soon as the write lands, and
+        // the store's answer may reach this leader much later.
         long sent = context.nanoTime();
         long sentMillis = context.millis();
         Mono<Inventory> taken = member.inspect(
@@ -176,7 +220,10 @@ final class Renewals {
                 });
     }
 
-    /** The record as the leader of this term continues it. */
+    /**
+     * Begins the next version of the record for the leader of this term. The saved state is not final, because the
+     * group may have served since the save.
+     */
     static GroupRecord.Builder continued(GroupRecord before, long term) {
         return before.toBuilder()
                 .setTerm(term)
@@ -185,13 +232,18 @@ final class Renewals {
                 .setStateIsFinal(false);
     }
 
-    /** It asks whom to vouch for only now, after the read. If this leader breaks a tie later, only one of the two writes can succeed. */
+    /**
+     * Builds a renewal, apart from the claims and their bounds. The leader's address comes first.
+     *
+     * <p>The whole voters are fetched only here, after the record was read, so that a renewal cannot undo a tie-break.
+     * If this leader breaks a tie later, only one of two writes that expect the same version can succeed.
+     */
     private GroupRecord.Builder draft(GroupRecord before) {
         GroupRecord.Builder next = continued(before, term);
         Optional.ofNullable(vouched.get()).ifPresent(next::setWhole);
         return saver.into(next)
                 .setLeaseMillis((int) LeaseTimes.LEASE.toMillis())
-                .setSecret(store.secrets().after(before.getSecret()))
+                .setSecret(store.secrets().nextSecret(before.getSecret()))
                 .clearAddresses()
                 .addAllAddresses(member.membership().members().stream()
                         .sorted(Comparator.comparing(each -> !each.id().equals(member.id())))
@@ -199,6 +251,7 @@ final class Renewals {
                         .toList());
     }
 
+    /** Extends the lease after a successful write. The inventory is null if the write carried no new claims. */
     private void confirmed(RecordVersion after, @Nullable Inventory inventory, long sentNanos, long sentMillis) {
         GroupRecord record = after.record();
         boolean namesOtherBlobs = !record.getState().equals(written.record().getState())
@@ -206,11 +259,12 @@ final class Renewals {
                         .getWriter()
                         .equals(written.record().getClaimsBase().getWriter());
         written = after;
-        isCurrent = true;
+        lastTrySucceeded = true;
         renewedNanos = context.nanoTime();
         untilMillis = sentMillis + LeaseTimes.LEASE.toMillis();
         untilNanos = sentNanos + LeaseTimes.SERVING.toNanos();
         if (inventory != null) {
+            // Entries that were applied during the write are not in the record, so the inventory's index counts.
             storedIndex = inventory.position().getIndex();
             saver.renewed(record, inventory);
         }
@@ -221,16 +275,19 @@ final class Renewals {
         renewed.run();
     }
 
-    /** After the end, the last write goes on from the claims that this leader has stored. */
+    /** Returns the writer of claims for {@link LastWrite}, which can then build on the base that this leader wrote. */
     ClaimWriter claimsAfter(RecordVersion seen) {
-        noticeLoss(seen);
+        forgetBlobsIfTurnedBack(seen);
         return claims;
     }
 
-    /** The term is over. A write that is under way may still land, and the next leader reads again if it does. */
+    /**
+     * Stops renewing, because the term is over. A write that is under way may still land. The next leader's
+     * compare-and-set then fails, and that leader reads the record again.
+     */
     void end() {
         untilNanos = null;
-        rests = false;
+        isIdle = false;
         work.dispose();
         sweep.dispose();
         saver.end();

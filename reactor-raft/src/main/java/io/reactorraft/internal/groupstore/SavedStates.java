@@ -16,12 +16,21 @@ import java.util.function.Consumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Writes the state of a group to the store, and loads it. Publishers signal on the control queue. */
+/**
+ * Serializes the group's state for the store, and loads a saved state back into the state machines. Members keep no
+ * data on their disks, so the saved state is the only copy that outlasts all instances. {@link StateSaver} and
+ * {@link LastWrite} decide when to save, and {@code Takeover} decides when to load.
+ *
+ * <p><b>Threads.</b> The state machines are called on the apply thread. Results are emitted on the control queue.
+ */
 public final class SavedStates {
 
-    /** The state is held in memory on its way, and a stop has only seconds to save it. */
+    /**
+     * The largest state that is saved. The whole state is buffered in memory, and a stop has only seconds to save it.
+     */
     static final int MAX_BYTES = 32 << 20;
 
+    /** From this size on, an alarm warns that the state is approaching the limit. */
     static final int ALARM_BYTES = MAX_BYTES / 4 * 3;
 
     private final StoreContext context;
@@ -34,7 +43,10 @@ public final class SavedStates {
         this.applyThread = new SerialQueue(context.threads().apply(), fatal);
     }
 
-    /** Captures the state at once, on the apply thread. The result emits its bytes, and fails if they are too many. */
+    /**
+     * Captures the state during this call, which must be made on the apply thread. The result emits the serialized
+     * state, or fails if the state exceeds {@link #MAX_BYTES}.
+     */
     Mono<ByteString> capture(AppliedView view) {
         GroupState.Builder group = view.withoutMembersAndSessions();
         view.roster().into(group);
@@ -59,7 +71,10 @@ public final class SavedStates {
                 .publishOn(context.control());
     }
 
-    /** Empty after an operator's reset, which leaves no state at all. */
+    /**
+     * Reads a saved state. The result is empty if the store has no state at all, which is how an operator resets the
+     * group. If the named state is missing while another state exists, that was no reset, and the read fails.
+     */
     public Mono<StoredState> read(BlobName name) {
         return blobs.read(Blobs.STATE, name)
                 .switchIfEmpty(blobs.hasAny(Blobs.STATE)
@@ -72,7 +87,10 @@ public final class SavedStates {
                 .publishOn(context.control());
     }
 
-    /** Replaces what the state machines hold, while no member runs. After an error they hold nothing of use. */
+    /**
+     * Replaces the content of the state machines with the saved state. No member may run meanwhile. After an error, the
+     * state machines hold no usable state.
+     */
     public Mono<AppliedView> load(StoredState saved) {
         ReplicatedState state = new ReplicatedState(context.machines());
         Flux<ByteBuffer> content = Flux.fromIterable(saved.getBuffersList()).map(ByteString::asReadOnlyByteBuffer);

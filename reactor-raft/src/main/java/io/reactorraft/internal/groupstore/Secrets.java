@@ -9,26 +9,32 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Tells those who can read the store from those who know an address, or have an old copy of the store. The record has a secret that
- * changes each second, and a newcomer shows a hash of the secret and its own id.
+ * Checks that a joining instance can read the live store. Knowing a member's address is not enough. Without this check,
+ * an instance that runs on a copy of the database would find the addresses there, and join the real group.
  *
- * <p><b>Threads.</b> The control queue; {@link #admits} and {@link #proof} on any thread.
+ * <p>The leader writes a secret into the group's record, and changes the secret every second. A joining instance
+ * presents a hash of the secret and its own id, and the leader accepts only hashes of recent secrets.
+ *
+ * <p><b>Threads.</b> Runs on the control queue. Any thread may call {@link #admits} and {@link #proof}.
  */
 final class Secrets {
 
-    /** How long a secret counts after this instance has last seen it in the record. */
-    static final Duration LIFE = Duration.ofSeconds(5);
+    /** How long a secret is accepted after this leader has last seen it in the record, or put it into a renewal. */
+    static final Duration VALIDITY = Duration.ofSeconds(5);
 
     private final StoreContext context;
+
+    /** The random key from which all secrets are derived, so that no renewal has to wait for random bytes. */
     private final ByteString key;
+
     private volatile List<Seen> recent = List.of();
     private ByteString present = ByteString.EMPTY;
     private long madeNanos;
-    private long made;
+    private long secretCount;
 
     private record Seen(ByteString secret, long nanos) {}
 
-    /** On a thread that may block. */
+    /** Draws the random key. The calling thread must be allowed to block. */
     Secrets(StoreContext context) {
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
@@ -36,10 +42,13 @@ final class Secrets {
         this.key = proof("", ByteString.copyFrom(random));
     }
 
-    /** The secret for a renewal that replaces this one. */
-    ByteString after(ByteString recorded) {
+    /**
+     * Returns the secret for the next renewal. The secret that is in the record stays valid too, even if another leader
+     * wrote it, because a joining instance may just have read it.
+     */
+    ByteString nextSecret(ByteString recorded) {
         if (present.isEmpty() || context.since(madeNanos).compareTo(LeaseTimes.RENEWAL) >= 0) {
-            present = proof(Long.toString(++made), key);
+            present = proof(Long.toString(++secretCount), key);
             madeNanos = context.nanoTime();
         }
         List<ByteString> current = List.of(recorded, present);
@@ -53,7 +62,7 @@ final class Secrets {
     }
 
     private Stream<Seen> valid() {
-        return recent.stream().filter(each -> context.since(each.nanos()).compareTo(LIFE) < 0);
+        return recent.stream().filter(each -> context.since(each.nanos()).compareTo(VALIDITY) < 0);
     }
 
     boolean admits(String id, ByteString shown) {
@@ -61,6 +70,7 @@ final class Secrets {
                         each -> MessageDigest.isEqual(proof(id, each.secret()).toByteArray(), shown.toByteArray()));
     }
 
+    /** Returns the hash that the instance with this id presents to show that it knows the secret. */
     static ByteString proof(String id, ByteString secret) {
         try {
             return ByteString.copyFrom(MessageDigest.getInstance("SHA-256")

@@ -7,17 +7,22 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads and replaces the group's record, and measures for how long nobody has renewed it. One object serves all memberships of an instance.
+ * Reads the group's record, and replaces it by compare-and-set. All of an instance's calls for that record pass through
+ * one object, which outlives the memberships. So this class can keep the latest known version, measure how long the
+ * lease has gone without a renewal, and notice that the record was deleted or restored from a backup.
  *
- * <p><b>Threads.</b> The control queue; {@link #latest} on any thread.
+ * <p><b>Threads.</b> Runs on the control queue. Any thread may call {@link #latest}.
  */
 public final class SharedRecord {
 
+    /** The name of the group's record in the store. */
     static final String NAME = "group";
 
+    /** Scales the wall clock to versions, which leaves room for many writes in one millisecond. */
     private static final long VERSIONS_PER_MILLI = 1_000;
 
-    private static final Duration REFUSAL_LIFE = Duration.ofSeconds(30);
+    /** How long a failed write keeps this instance from offering to lead. See {@link #mayTakeWrites}. */
+    private static final Duration WRITE_FAILURE_VALIDITY = Duration.ofSeconds(30);
 
     private final StoreContext context;
     private final StoreCalls calls;
@@ -25,6 +30,8 @@ public final class SharedRecord {
     private final StoreClock clock;
     private final RenewalWatch watch;
     private volatile RecordVersion latest = RecordVersion.NONE;
+
+    /** When the latest write failed, or null if the store has answered that write. */
     private @Nullable Long writeFailedNanos;
 
     SharedRecord(StoreCalls calls, StoreHealth health) {
@@ -35,11 +42,15 @@ public final class SharedRecord {
         this.watch = new RenewalWatch(context);
     }
 
+    /**
+     * Returns the latest known version without calling the store. Its durations are those of the time of that read or
+     * write.
+     */
     public RecordVersion latest() {
         return latest;
     }
 
-    /** Emits also if there is no record. */
+    /** Reads the record. If the store has no record, the result has the version {@link GroupStore#ABSENT}. */
     public Mono<RecordVersion> read() {
         return Mono.defer(() -> {
             long known = latest.version();
@@ -56,28 +67,38 @@ public final class SharedRecord {
         });
     }
 
-    /** The same, for one who waits for the lease. It takes a second call if the renewal may be older than this instance knows. */
+    /**
+     * Reads the record for an instance that waits for the lease to run out. If the renewal may be much older than this
+     * instance has seen, a second call reads the store's clock. An instance therefore need not wait a whole lease for a
+     * group that died long ago.
+     */
     public Mono<RecordVersion> readWithAge() {
         return read().flatMap(seen -> watch.lacksAge() && seen.isDated()
                 ? clock.read().map(storeMillis -> aged(seen, storeMillis)).defaultIfEmpty(seen)
                 : Mono.just(seen));
     }
 
-    /** The store's time is from after the write, so a clock that was set back only makes the record younger. */
+    /**
+     * Works out the record's age from the store's time. That time was read after the record, so a clock that was set
+     * back in between only makes the record look younger, which is safe.
+     */
     private RecordVersion aged(RecordVersion seen, long storeMillis) {
         if (latest.version() == seen.version() && watch.lacksAge()) {
-            watch.hasAge(Duration.ofMillis(storeMillis)
+            watch.setAge(Duration.ofMillis(storeMillis)
                     .minusMillis(seen.record().getWritten().getStoreMillis()));
             latest = latest.withUnrenewedFor(watch.unrenewedFor());
         }
         return latest;
     }
 
-    /** Gives the record the time of this write. Empty if the record has changed. After an error the write may have happened: read again. */
+    /**
+     * Replaces the record if it still has the given version, and adds the time of this write. The result is empty if
+     * the record has changed. After an error the write may have happened all the same, so the caller must read again.
+     */
     public Mono<RecordVersion> replace(RecordVersion before, GroupRecord content) {
         return Mono.defer(() -> {
-            // Versions follow the clock, so a record that was deleted does not come back with a version that somebody
-            // expects.
+            // Versions follow the wall clock. If they began at 1, a record that was deleted and created again could
+            // reach a version that a writer of the old group still expects.
             long version = Math.max(before.version() + 1, context.millis() * VERSIONS_PER_MILLI);
             GroupRecord next = dated(content, version);
             return calls.replace(NAME, before.version(), version, next.toByteString())
@@ -103,9 +124,12 @@ public final class SharedRecord {
         return record.build();
     }
 
-    /** False for a while after a failed write. A full or read-only store answers reads, and the leadership would go round. */
+    /**
+     * Returns false for a while after a write has failed. A full or read-only store still answers reads. Without this
+     * check, every follower would keep offering to lead, and the leadership would go round in circles.
+     */
     boolean mayTakeWrites() {
-        return writeFailedNanos == null || context.since(writeFailedNanos).compareTo(REFUSAL_LIFE) > 0;
+        return writeFailedNanos == null || context.since(writeFailedNanos).compareTo(WRITE_FAILURE_VALIDITY) > 0;
     }
 
     private void failed(Throwable error, boolean isWrite) {
@@ -114,23 +138,33 @@ public final class SharedRecord {
         health.failed(error);
     }
 
+    /**
+     * Notes the version that a call has shown, and returns the latest known version.
+     *
+     * @param knownBefore the version that was known when the call began. A store shows a lower version only if it has
+     *     lost a confirmed write
+     */
     private RecordVersion see(long version, GroupRecord record, long knownBefore) {
         RecordVersion before = latest;
         boolean isTurnedBack = version < knownBefore;
         if (version < before.version() && !isTurnedBack) {
-            return before; // a later call has overtaken this one
+            // A later call has overtaken this call, and has shown a newer version.
+            return before;
         }
         boolean isSameRenewal = record.getOrigin().equals(before.record().getOrigin())
                 && record.getRenewals() == before.record().getRenewals();
         watch.saw(isSameRenewal && !isTurnedBack);
         if (isTurnedBack) {
             health.turnedBack(version == GroupStore.ABSENT ? "was deleted" : "was replaced by an older one");
-            watch.hasAge(Duration.ZERO); // the group has renewed since the time in this record
+            // The group has renewed since the time in this older record, so the record's age must not count.
+            watch.setAge(Duration.ZERO);
         }
+        // The leader may confirm a grant at the very end of its lease, so the two times add up. Only a new renewal may
+        // shorten the wait: after a deletion or a restore, the group that was last seen may still be working.
         long millis = (long) record.getLeaseMillis() + record.getHoldMillis();
         Duration lasts = Duration.ofMillis(
                 isSameRenewal || isTurnedBack ? Math.max(millis, before.lasts().toMillis()) : millis);
-        latest = watch.sighting(version, record, lasts);
+        latest = watch.recordVersion(version, record, lasts);
         return latest;
     }
 }

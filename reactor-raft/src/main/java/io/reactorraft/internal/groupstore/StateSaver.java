@@ -14,28 +14,43 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * Has a leader save a changed state now and then. The bytes are written beside the renewals, and the next renewal publishes them.
+ * Saves the leader's state to the store periodically, if the state has changed. That limits how many writes are lost
+ * when all instances crash. {@link Renewals} owns one saver for its term, and calls it after each renewal.
  *
- * <p><b>Threads.</b> The control queue.
+ * <p>A large state takes many calls, for which the lease cannot wait. So the blob is written in the background, and the
+ * next renewal <i>publishes</i> the blob by naming it in the group's record.
+ *
+ * <p><b>Threads.</b> Runs on the control queue. The state is captured on the apply thread.
  */
 final class StateSaver {
 
-    /** Between two saves. */
+    /** The pause between two saves of a small state. */
     static final Duration PAUSE = Duration.ofSeconds(10);
 
-    /** The pause is a second longer for so many bytes of the state, so that a large state loads the store no more than this. */
+    /**
+     * The pause grows by one second for each this many bytes of the state, which limits the average load on the store.
+     */
     private static final long BYTES_PER_SECOND = 512 * 1024;
 
     private final StoreAccess store;
     private final StoreContext context;
     private final LocalNode<?, ?> member;
     private final Disposable.Swap work = Disposables.swap();
-    private boolean isAtWork;
+    private boolean isSaving;
+
+    /** The last successful save of this term, which may not be published yet. */
     private @Nullable Save latest;
+
+    /** When the last attempt to save ended, or null before the first attempt has ended. */
     private @Nullable Long endedNanos;
+
+    /** Since when the state has had changes that are not published, or null if it has none. */
     private @Nullable Long unsavedNanos;
+
+    /** Why the last attempt failed, or empty if it succeeded. */
     private String failure = "";
 
+    /** A written blob, the fingerprint of its state from the {@link Inventory}, and the time when the save began. */
     private record Save(BlobName name, List<Object> changes, long nanos) {}
 
     StateSaver(StoreAccess store, LocalNode<?, ?> member) {
@@ -44,23 +59,29 @@ final class StateSaver {
         this.member = member;
     }
 
-    /** Has the record name this state, unless it names a newer one. */
+    /**
+     * Makes the record name this state, if the state is newer than the recorded state. A save that finishes late must
+     * not replace a newer save.
+     */
     static GroupRecord.Builder publish(GroupRecord.Builder record, BlobName state) {
         return Positions.isNewer(state.getPosition(), record.getState().getPosition())
                 ? record.setState(state).setStateIsFinal(false)
                 : record;
     }
 
+    /** Publishes the last successful save in a renewal that is being built. */
     GroupRecord.Builder into(GroupRecord.Builder record) {
         return latest == null ? record : publish(record, latest.name());
     }
 
-    /** The store was turned back, and may lack the latest save. */
+    /** Forgets the last save, so that the state is saved again. A store that was turned back may lack the blob. */
     void forget() {
         latest = null;
     }
 
-    /** This record is written. */
+    /**
+     * Starts a save if the state has changed and the pause is over. The record is the renewal that has just succeeded.
+     */
     void renewed(GroupRecord record, Inventory now) {
         Save saved = latest;
         boolean isPublished = saved != null
@@ -73,24 +94,31 @@ final class StateSaver {
         if (unsavedNanos == null) {
             unsavedNanos = context.nanoTime();
         } else if (saved != null && isPublished && saved.nanos() - unsavedNanos > 0) {
+            // The published save covers every change from before that save began.
             unsavedNanos = saved.nanos();
         }
         Duration pause =
-                (leaves() ? Duration.ZERO : PAUSE).plusSeconds(record.getState().getBytes() / BYTES_PER_SECOND);
-        if (!isAtWork && (endedNanos == null || context.since(endedNanos).compareTo(pause) >= 0)) {
+                (areAllMembersLeaving() ? Duration.ZERO : PAUSE).plusSeconds(record.getState().getBytes() / BYTES_PER_SECOND);
+        if (!isSaving && (endedNanos == null || context.since(endedNanos).compareTo(pause) >= 0)) {
             save(now.changes());
         }
     }
 
-    /** The platform may kill a process that is slow to stop. */
-    private boolean leaves() {
+    /**
+     * Returns whether the whole group is stopping. The leader then saves without the fixed pause, because the platform
+     * may kill a slow process before its last write.
+     */
+    private boolean areAllMembersLeaving() {
         return member.applier().view().roster().all().stream().allMatch(each -> each.getStage() != Stage.STAYS);
     }
 
-    /** The state is at least as new as {@code changes}. */
+    /**
+     * Starts a save. The fingerprint was taken before the capture, so a change in between causes an extra save, and is
+     * never missed.
+     */
     private void save(List<Object> changes) {
         long began = context.nanoTime();
-        isAtWork = true;
+        isSaving = true;
         work.update(member.<Mono<BlobName>>inspect(this::capture)
                 .flatMap(write -> write)
                 .publishOn(context.control())
@@ -111,7 +139,7 @@ final class StateSaver {
 
     private void ended(String why) {
         failure = why;
-        isAtWork = false;
+        isSaving = false;
         endedNanos = context.nanoTime();
     }
 

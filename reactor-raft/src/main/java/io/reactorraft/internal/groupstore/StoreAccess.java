@@ -4,7 +4,13 @@ import io.reactorraft.spi.GroupStore;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
-/** What all memberships of an instance share of their store. */
+/**
+ * Creates and holds the objects through which one instance uses its {@link GroupStore}. An instance may belong to
+ * several groups, one after the other. These objects outlive each membership, so that the time already waited for the
+ * lease and the alarms carry over to the next search. {@code InstanceState} owns this object.
+ *
+ * <p><b>Threads.</b> Any thread may call the getters. Each returned object has its own rule.
+ */
 public final class StoreAccess {
 
     private final StoreCalls calls;
@@ -15,7 +21,7 @@ public final class StoreAccess {
     private final ClaimReader claims;
     private final Secrets secrets;
 
-    /** Calls nothing yet. {@code fatal} ends the node. */
+    /** Creates the objects without calling the store. The callback {@code fatal} ends the node with an error. */
     public StoreAccess(StoreContext context, GroupStore store, String clusterId, Consumer<Throwable> fatal) {
         this.calls = new StoreCalls(context, store, clusterId + "/" + context.groupId());
         this.health = new StoreHealth(context);
@@ -38,7 +44,7 @@ public final class StoreAccess {
         return states;
     }
 
-    /** As {@link GroupStore#host}, on the control queue. */
+    /** Emits the result of {@link GroupStore#host} on the control queue. */
     public Mono<String> host() {
         return calls.host();
     }

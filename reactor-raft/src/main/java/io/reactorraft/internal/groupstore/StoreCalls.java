@@ -10,7 +10,13 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
-/** The records of one group. Each call has a time limit, is measured, and signals on the control queue. */
+/**
+ * Makes all calls to the {@link GroupStore} for one group. The store may be the application's own code, so this class
+ * shields the engine from it. Each call has a timeout, stays off the timer threads, and signals on the control queue.
+ * This class also records the metrics of calls, and wraps each written value in its {@link Envelope}.
+ *
+ * @param group the group's name in the store, which consists of the cluster id and the group id
+ */
 record StoreCalls(StoreContext context, GroupStore store, String group) {
 
     Mono<GroupStore.Versioned> read(String name) {
@@ -35,7 +41,9 @@ record StoreCalls(StoreContext context, GroupStore store, String group) {
         return call(store::host);
     }
 
-    /** Its duration is not measured, since a store without a clock answers without a call. */
+    /**
+     * Reads the store's clock. The duration is not recorded, because a store without a clock answers without a call.
+     */
     Mono<Instant> time() {
         return limited(store::time);
     }
@@ -49,8 +57,9 @@ record StoreCalls(StoreContext context, GroupStore store, String group) {
     }
 
     private <T> Mono<T> limited(Supplier<Mono<T>> request) {
+        // The caller's Reactor context is dropped. It may hold a transaction or a tenant, which the store must not use.
         Mono<T> answer = Mono.defer(request)
-                .contextWrite(callers -> Context.empty()) // it may hold a transaction or a tenant
+                .contextWrite(callers -> Context.empty())
                 .subscribeOn(RaftSchedulers.offTimers())
                 .cancelOn(RaftSchedulers.offTimers());
         return context.within(GroupStore.PATIENCE, answer)

@@ -12,9 +12,11 @@ import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 
 /**
- * What the work with a store needs of its instance.
+ * The settings, state machines, threads and metrics of an instance that this package needs, so that its classes need
+ * not know the instance itself. All clocks, pauses and timeouts of the package come from here, which lets tests run in
+ * virtual time.
  *
- * @param control runs every decision
+ * @param control the instance's control queue, which runs one task at a time and makes all decisions of this package
  */
 public record StoreContext(
         String groupId,
@@ -41,7 +43,7 @@ public record StoreContext(
         return Mono.delay(time, threads.timers()).publishOn(control);
     }
 
-    /** Signals on the control queue, with a {@link TimeoutException} if the work takes longer. */
+    /** Passes the work's result to the control queue, or fails with a {@link TimeoutException} after the limit. */
     <T> Mono<T> within(Duration limit, Mono<T> work) {
         return work.timeout(
                         limit,

@@ -15,26 +15,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What operators see of the store: status, alarms and gauges, and a line in the log whenever an alarm changes.
+ * Turns what an instance knows about its store into status, alarms, gauges and log lines, so that operators can see why
+ * locks and jobs have stopped or why the state is not saved. There are two sources: the outcomes of this instance's own
+ * calls, and the leader's reports. The reports are needed because a healthy follower does not call the store.
  *
- * <p><b>Threads.</b> The control queue; the getters on any thread.
+ * <p><b>Threads.</b> Runs on the control queue. Any thread may call the getters and {@link #caughtUp}.
  */
 public final class StoreHealth {
 
-    /** How long the alarm lasts after the record was turned back. */
+    /** How long the alarm lasts after the record was deleted or replaced by an older version. */
     static final Duration TURNED_BACK_LIFE = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
 
     private final StoreContext context;
+
+    /** The leader's latest report, or null if this membership has had no report. */
     private volatile @Nullable Noted<LeaseReport> report;
+
     private volatile @Nullable Noted<String> turnedBack;
+    // Each of these four texts describes a present fault, and is empty if there is no such fault.
     private volatile String readFailure = "";
     private volatile String writeFailure = "";
     private volatile String unreadableRecord = "";
     private volatile String unreadableBlob = "";
+
+    /** The alarms of the previous round, so that each alarm is logged only when it begins. */
     private Set<Alarm.Kind> logged = Set.of();
 
+    /** A value, and the monotonic time at which this instance learned it. */
     private record Noted<T>(T value, long nanos) {}
 
     StoreHealth(StoreContext context) {
@@ -46,33 +55,39 @@ public final class StoreHealth {
         unreadableRecord = "";
     }
 
-    /** A store may answer reads and refuse writes. */
+    /**
+     * Notes why a write has failed, or an empty text after a success. Writes are tracked separately, because a store
+     * may answer reads and refuse writes.
+     */
     void writeEnded(String failure) {
         writeFailure = failure;
     }
 
-    /** A call has failed. */
+    /** Notes that a call has failed, or has returned an unreadable record. */
     public void failed(Throwable error) {
         readFailure = StoreContext.reason(error);
         unreadableRecord = error instanceof UnreadableException ? readFailure : "";
     }
 
-    /** Why the saved state or the claims cannot be used; empty: they can. */
+    /** Notes why this program cannot use the saved state or the claims. An empty text clears the fault. */
     public void cannotInherit(String why) {
         unreadableBlob = why;
     }
 
-    /** {@code how} follows "the record". */
+    /** Raises the alarm that the store has lost writes. The text completes a sentence that begins with "the record". */
     public void turnedBack(String how) {
         turnedBack = new Noted<>(how, context.nanoTime());
     }
 
-    /** What the leader says now; null: this instance has no group. */
+    /** Notes the leader's latest report. Null means that this instance has left its group. */
     void reported(@Nullable LeaseReport latest) {
         report = latest == null ? null : new Noted<>(latest, context.nanoTime());
     }
 
-    /** The instance has caught up, which takes a leader with the lease. Its first report follows. Any thread. */
+    /**
+     * Assumes a short lease until the first report arrives. The member has just caught up, which is possible only under
+     * a leader that holds the lease.
+     */
     void caughtUp() {
         if (report == null) {
             reported(LeaseReport.newBuilder()
@@ -81,12 +96,12 @@ public final class StoreHealth {
         }
     }
 
-    /** Why this instance's own calls fail; empty: they do not. */
+    /** Returns why this instance's own calls fail, or an empty text if they succeed. */
     public String failure() {
         return readFailure.isEmpty() ? writeFailure : readFailure;
     }
 
-    /** For how much longer the leader may serve, as far as this instance knows. */
+    /** Returns how much longer the leader may serve, as far as this instance knows. */
     private Duration leaseLeft() {
         Noted<LeaseReport> known = report;
         return known == null
@@ -94,7 +109,7 @@ public final class StoreHealth {
                 : Duration.ofMillis(known.value().getLeaseMillis()).minus(context.since(known.nanos()));
     }
 
-    /** Whether this instance has heard of a renewal a moment ago. */
+    /** Returns whether this instance knows of a renewal that is younger than {@link LeaseTimes#OVERDUE}. */
     public boolean isRenewed() {
         return leaseLeft().plus(LeaseTimes.OVERDUE).compareTo(LeaseTimes.SERVING) > 0;
     }
@@ -167,9 +182,10 @@ public final class StoreHealth {
                         + ". Two groups may have run for a moment, and a job's firing may be repeated. Check the latest runs";
     }
 
-    /** Once a round. */
+    /** Updates the gauges, and logs new alarms. Each round of the search or of the member's watch calls this method. */
     public void publish(String logPrefix) {
-        if (isRenewed() && latest().getFailure().isEmpty()) { // a follower makes no call that would clear them
+        // A follower stops calling the store once its leader renews again, so no call would clear its old failures.
+        if (isRenewed() && latest().getFailure().isEmpty()) {
             readSucceeded();
             writeEnded("");
         }

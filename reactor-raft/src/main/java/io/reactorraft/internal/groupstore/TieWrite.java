@@ -8,18 +8,27 @@ import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /**
- * The write by which one of two voters has itself named alone in the group's record. It renews no lease.
+ * Breaks the tie between two voters that have lost contact, by naming this voter alone in the group's record. Neither
+ * voter is a majority, and both may ask to go on alone. The compare-and-set lets only one voter win. {@link TieBreak}
+ * in the core decides whether this voter may ask, and {@link MemberLease} runs the write. The write does not renew the
+ * lease.
  *
- * <p><b>Threads.</b> The control queue.
+ * <p><b>Threads.</b> Runs on the control queue.
  */
 record TieWrite(StoreAccess store, GroupOrigin group, String id) {
 
-    /** A write that has lost to another write is decided anew at once, so many times. Mostly it has lost to a renewal. */
-    private static final int REPEATS = 2;
+    /**
+     * How often the record is read and judged again at once after a lost compare-and-set. The competing write is
+     * usually just a renewal.
+     */
+    private static final int MAX_RETRIES = 2;
 
-    /** See {@code GroupLease.breakTie}. */
+    /**
+     * Emits the core's request if the store has accepted the write, and is empty otherwise. Errors are dropped, because
+     * {@link SharedRecord} has already reported a failed call.
+     */
     Mono<TieBreak.Request> run(Function<GroupRecord, Mono<TieBreak.Request>> decide) {
-        return attempt(decide, REPEATS).onErrorComplete(); // The record has reported the failure.
+        return attempt(decide, MAX_RETRIES).onErrorComplete();
     }
 
     private Mono<TieBreak.Request> attempt(Function<GroupRecord, Mono<TieBreak.Request>> decide, int repeats) {
@@ -35,7 +44,10 @@ record TieWrite(StoreAccess store, GroupOrigin group, String id) {
                                         Mono.defer(() -> repeats == 0 ? Mono.empty() : attempt(decide, repeats - 1)))));
     }
 
-    /** The term keeps the other voter from renewing, and from vouching for itself, if it still takes itself for the leader. */
+    /**
+     * Builds the record that names only this voter. The record also gets the request's term. If the other voter still
+     * believes that it leads, the higher term keeps it from renewing and from naming itself again.
+     */
     private GroupRecord alone(GroupRecord before, TieBreak.Request request) {
         return before.toBuilder()
                 .setTerm(request.term())

@@ -2,7 +2,11 @@ package io.reactorraft.internal.groupstore;
 
 import org.jspecify.annotations.Nullable;
 
-/** The store answers, and this program cannot use what the store has. The message says what to do. */
+/**
+ * Signals that the store has answered with data that this program cannot use: the data is damaged, has a later format,
+ * or is refused by a state machine. Unlike an outage, this fault does not pass by itself. The instance raises an alarm
+ * and overwrites nothing, and the message tells the operator what to do.
+ */
 public final class UnreadableException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
@@ -18,7 +22,7 @@ public final class UnreadableException extends RuntimeException {
                 null);
     }
 
-    /** How to go on without this record. */
+    /** Returns the advice on how an operator can go on without this record, and what is lost that way. */
     static String reset(String record) {
         return record.startsWith(Blobs.STATE)
                 ? "stop all instances and delete the group's records whose names begin with 'state-'. That loses the state, and keeps tokens and jobs"

@@ -21,45 +21,76 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * The rounds of an instance that has a store and no group: read the record, ask the recorded members, and then join, take over, or wait.
- * Only the record decides whether a takeover is safe. The answers decide who keeps the most state.
+ * Finds a group for an instance that has a store and is not a member yet. Each round reads the group's record and asks
+ * the instances at the recorded addresses. The instance then joins the recorded group, begins the next group by a
+ * {@link Takeover}, or waits for another round. {@link RecordSource} runs one search for each membership.
  *
- * <p><b>Threads.</b> The control queue.
+ * <p>Only the record decides whether a takeover is safe, because a member that does not answer may still be working.
+ * The answers decide which instance should take over: this instance <i>yields</i> for a limited time to an instance
+ * that may have a newer state, so that as few writes as possible are lost.
+ *
+ * <p><b>Threads.</b> Runs on the control queue.
  */
 public final class RecordSearch {
 
+    /** The pause between two rounds. */
     public static final Duration PAUSE = Duration.ofMillis(500);
 
-    /** After the lease, an instance leaves the takeover to a living member or a newer state for so long. They may hang, or lack the store. */
+    /**
+     * How long this instance yields to a living member or to a newer state, after the lease and the hold time. The wait
+     * is limited because the other instance may hang, or may not reach the store.
+     */
     public static final Duration MAX_YIELD = Duration.ofSeconds(15);
 
-    /** After the lease, an instance that was out of touch with the group leaves the takeover to others for so long. A pod needs time to start. */
+    /**
+     * How long an instance that was out of touch with the last group yields to all other instances, after the lease and
+     * the hold time. The wait is long because a replacement pod needs time to start.
+     */
     public static final Duration UNREACHABLE_YIELD = Duration.ofMinutes(2);
 
-    /** An answer counts for so long, since a survivor closes its port between two memberships. */
-    private static final Duration MEMORY = Duration.ofSeconds(3);
+    /**
+     * How long a rival counts after its last answer. A survivor closes its port between two memberships, and must not
+     * lose the takeover during that gap.
+     */
+    private static final Duration RIVAL_VALIDITY = Duration.ofSeconds(3);
 
-    /** For members that have not renewed their lease. Most of them are dead, and each round waits for them. */
+    /**
+     * The timeout for questions once the lease has run out. Most recorded members are dead then, and every round waits
+     * for them.
+     */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Between two tries to load what cannot be used. */
+    /** The extra pause before another attempt to load a state or claims that this program could not use. */
     private static final Duration UNREADABLE_PAUSE = Duration.ofSeconds(5);
 
-    /** A group that has just begun renews its lease before it answers. After so many rounds with a renewal, its silence is a fault. */
+    /**
+     * After this many rounds that each saw a new renewal, the failure to join is reported as a fault. A few such rounds
+     * are normal, because a new group renews its lease before it answers.
+     */
     private static final int RENEWALS_UNTIL_WARNING = 5;
 
     private final Instance instance;
     private final InstanceState instanceState;
     private final StoreAccess store;
     private final String id;
+
+    /** Supplies the note in which this instance describes itself to other instances. */
     private final Supplier<SearchNote> own;
+
     private final Takeover takeover;
     private @Nullable Rival rival;
     private @Nullable GroupOrigin group;
+
+    /** The version of the record in the last round that reported a wait. */
     private long lastVersion;
+
+    /** Counts the rounds that have seen a new version. An overdue renewal resets the count. */
     private int renewalsSeen;
+
+    /** The version of the record whose saved state and claims this program has found usable. */
     private long preparedVersion;
 
+    /** The answer of an instance that should take over instead of this instance, and the time of that answer. */
     private record Rival(Answer answer, long nanos) {}
 
     RecordSearch(
@@ -72,13 +103,16 @@ public final class RecordSearch {
         this.takeover = new Takeover(instance, instanceState.machines(), store, own);
     }
 
-    /** The group that this instance enters; null until it has decided. */
+    /** Returns the group that this instance enters, or null until the search has decided. */
     @Nullable
     GroupOrigin group() {
         return group;
     }
 
+    /** Runs rounds until a round decides to join or has taken the record over. An error only ends its own round. */
     Mono<Decision> run(Questions questions) {
+        // Once the lease has run out, the time spent waiting for answers counts as time without a renewal, up to the
+        // timeout of the questions. If a leader has renewed meanwhile, the takeover's compare-and-set fails.
         Mono<Decision> round = store.record()
                 .readWithAge()
                 .flatMap(seen -> {
@@ -104,7 +138,10 @@ public final class RecordSearch {
         });
     }
 
-    /** The store does not answer, or has what this program cannot use. A rollout must not go on with such a program. */
+    /**
+     * Reports that the store does not answer, or has a record that this program cannot read. An unreadable record keeps
+     * the instance unready without a time limit, so that a rollout does not go on with such a program.
+     */
     void failed(Throwable error) {
         store.health().failed(error);
         if (error instanceof UnreadableException) {
@@ -116,6 +153,10 @@ public final class RecordSearch {
         store.health().publish(instance.logPrefix(id));
     }
 
+    /**
+     * Asks the other recorded instances. While the lease may hold, one answer that leads to the group is enough.
+     * Afterwards all answers are needed, to find the newest state.
+     */
     private Mono<List<Answer>> ask(Questions questions, RecordVersion seen) {
         List<String> recorded = seen.record().getAddressesList();
         instanceState.listing().recorded(recorded);
@@ -128,15 +169,19 @@ public final class RecordSearch {
                 : questions.askUntil(others, own.get(), SHORT_TIMEOUT, answer -> false);
     }
 
-    /** Then nobody has a newer state than the store. */
+    /**
+     * Returns whether the last leader has ended the group and saved its final state, so no instance has a newer state.
+     */
     private static boolean hasEndedInOrder(RecordVersion seen) {
         return seen.record().getLeaseMillis() == 0 && seen.record().getStateIsFinal();
     }
 
+    /** Returns whether the answer comes from a member of the recorded group that knows a leader. */
     private static boolean leadsTo(RecordVersion seen, Answer answer) {
         return answer.hasLeader() && seen.record().getOrigin().equals(answer.group());
     }
 
+    /** Decides one round. An empty result means that the instance waits for the next round. */
     private Mono<Decision> decide(RecordVersion seen, List<Answer> answers) {
         if (own.get().getPhase() == SearchNote.Phase.ENDS) {
             return Mono.empty();
@@ -145,7 +190,8 @@ public final class RecordSearch {
                 .filter(each -> leadsTo(seen, each))
                 .map(Answer::address)
                 .toList();
-        boolean hasSecret = !seen.record().getSecret().isEmpty(); // it comes with the first renewal
+        // The secret comes with the group's first renewal. Without the secret, the leader would refuse the join.
+        boolean hasSecret = !seen.record().getSecret().isEmpty();
         if (!seeds.isEmpty() && seen.mayServe() && hasSecret) {
             instanceState.readiness().signOfGroup();
             return Mono.just(new Decision.Join(seen.record().getOrigin(), seeds));
@@ -160,23 +206,28 @@ public final class RecordSearch {
                     List.of());
             return Mono.empty();
         }
-        Answer better = betterThanThis(seen, answers);
+        Answer better = betterFounder(seen, answers);
         boolean yields = better != null && !seen.hasYieldedFor(MAX_YIELD);
         boolean isOver = seen.hasExpired() || isLongGone(seen, answers);
+        // An unused record of this instance means that its takeover has landed, but the store's answer was lost. That
+        // group has never served, so there is no lease to wait for.
         if (seen.isUnusedBy(id) || (isOver && !yields)) {
             return takeover.attempt(seen, answers)
                     .onErrorResume(UnreadableException.class, error -> refuse(seen, error));
         }
         Duration watchLeft = LeaseTimes.OVERDUE.minus(seen.undisturbedFor());
         if (seen.isOverFor(Duration.ZERO) && !yields && watchLeft.compareTo(PAUSE) <= 0) {
-            // Another round would wait for the silent addresses again. The replace shows whether anybody has renewed.
+            // The leader's time to renew the lease is almost over. Wait here, because another round would wait for
+            // the silent addresses again. The compare-and-set fails if a leader has renewed meanwhile.
             return instance.pause(watchLeft).then(Mono.defer(() -> decide(seen.after(watchLeft), answers)));
         }
         report(seen, answers, better);
         if (isFresh(seen) || better != null || preparedVersion == seen.version()) {
             return Mono.empty();
         }
-        return takeover.prepare(seen) // before the instance is ready, which it then stays
+        // A takeover is likely, so load the state and the claims in advance. This must happen before the instance
+        // becomes ready: it then stays ready, even if this program turns out to be unable to use them.
+        return takeover.prepare(seen)
                 .then(Mono.<Decision>fromRunnable(() -> {
                     preparedVersion = seen.version();
                     store.health().cannotInherit("");
@@ -184,6 +235,10 @@ public final class RecordSearch {
                 .onErrorResume(UnreadableException.class, error -> refuse(seen, error));
     }
 
+    /**
+     * Returns whether this instance holds back because it and the last group could not reach each other. Other
+     * instances could probably not join a group that this instance begins.
+     */
     private boolean yieldsAsUnreachable(RecordVersion seen) {
         return instanceState.reachability().isInDoubt()
                 && !isFresh(seen)
@@ -192,18 +247,23 @@ public final class RecordSearch {
     }
 
     /**
-     * Whether nobody is left who could renew, so that this instance need not watch the record. Soon after the lease a refusal says too
-     * little, since a survivor then closes its port between two memberships.
+     * Returns whether no process is left that could renew, so that this instance need not give the leader time to do
+     * so. Every address must refuse the connection, because a silent member may be alive. Soon after the lease even a
+     * refusal proves too little, because a survivor then closes its port between two memberships.
      */
     private static boolean isLongGone(RecordVersion seen, List<Answer> answers) {
         return seen.isOverFor(MAX_YIELD) && answers.stream().allMatch(Answer::refusesConnection);
     }
 
+    /** Returns whether the lease holds and the next renewal is not overdue. */
     private static boolean isFresh(RecordVersion seen) {
         return seen.mayServe() && seen.unrenewedFor().compareTo(LeaseTimes.OVERDUE) < 0;
     }
 
-    /** A newer group may have removed the pieces meanwhile, which is no damage. */
+    /**
+     * Raises the alarm for an unusable state or unusable claims, and keeps the instance unready. This happens only if
+     * the record is unchanged. Otherwise a leader may have removed the superseded pieces, which is not damage.
+     */
     private Mono<Decision> refuse(RecordVersion seen, UnreadableException error) {
         return store.record()
                 .read()
@@ -217,30 +277,36 @@ public final class RecordSearch {
                 });
     }
 
-    private @Nullable Answer betterThanThis(RecordVersion seen, List<Answer> answers) {
+    /**
+     * Returns the answer of an instance to which this instance should yield, or null. A rival from an earlier round
+     * counts for {@link #RIVAL_VALIDITY}, unless a new answer from its address shows that it has no advantage.
+     */
+    private @Nullable Answer betterFounder(RecordVersion seen, List<Answer> answers) {
         answers.stream()
                 .filter(each -> isBetter(seen, each))
                 .findFirst()
                 .ifPresent(each -> rival = new Rival(each, instance.nanoTime()));
         Rival latest = rival;
         boolean counts =
-                latest != null && instance.nanoTime() - latest.nanos() < MEMORY.toNanos() && !hasEndedInOrder(seen);
-        return counts && latest != null && answers.stream().noneMatch(each -> hasCaughtUpWith(seen, each, latest))
+                latest != null && instance.nanoTime() - latest.nanos() < RIVAL_VALIDITY.toNanos() && !hasEndedInOrder(seen);
+        return counts && latest != null && answers.stream().noneMatch(each -> isNoLongerBetter(seen, each, latest))
                 ? latest.answer()
                 : null;
     }
 
-    private boolean hasCaughtUpWith(RecordVersion seen, Answer answer, Rival latest) {
+    private boolean isNoLongerBetter(RecordVersion seen, Answer answer, Rival latest) {
         return answer.address().equals(latest.answer().address()) && answer.note() != null && !isBetter(seen, answer);
     }
 
-    /** A member tells its rank only once it has given its group up. */
+    /** Returns whether the answering instance may have a newer state than both this instance and the store. */
     private boolean isBetter(RecordVersion seen, Answer answer) {
         SearchNote note = answer.note();
         if (note == null) {
             return false;
         }
         if (!answer.is(SearchNote.Phase.SEARCHES)) {
+            // A member reports the position of its state only after it has given its group up. Until then, assume that
+            // its state is newer, unless it belongs to a different group.
             return answer.group() == null || seen.record().getOrigin().equals(answer.group());
         }
         StatePosition other =
@@ -249,8 +315,11 @@ public final class RecordSearch {
                 && Positions.isNewer(other, seen.record().getState().getPosition());
     }
 
+    /** Updates the readiness, the reachability and the explanation for operators after a round that has to wait. */
     private void report(RecordVersion seen, List<Answer> answers, @Nullable Answer better) {
 
+        // A ready instance lets a rollout stop the old instances. So stay unready until the stored data has proved
+        // usable, and while another instance may have a newer state or cannot be asked because of TLS.
         if (preparedVersion != seen.version()
                 || better != null
                 || answers.stream().anyMatch(Answer::refusesHandshake)) {
@@ -260,6 +329,7 @@ public final class RecordSearch {
         }
         renewalsSeen = !isFresh(seen) ? 0 : renewalsSeen + (seen.version() == lastVersion ? 0 : 1);
         lastVersion = seen.version();
+        // The group keeps renewing, but no member answers. This instance is probably cut off from the others.
         if (renewalsSeen >= 2 * RENEWALS_UNTIL_WARNING && answers.stream().allMatch(each -> each.note() == null)) {
             instanceState.reachability().groupIsOutOfReach();
         }

@@ -20,7 +20,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Finds the group by its record in a store. */
+/**
+ * The {@link GroupSource} for discovery in a store. {@code MembershipRun} creates one source for each membership, and
+ * runs the same steps whether the group is found by a list or by a record. This class chooses the instance's address,
+ * and delegates the other steps: {@link RecordSearch} finds the group, {@link MemberLease} and {@link RecordWatch}
+ * accompany the running member, and {@link LastWrite} saves the state at a stop.
+ *
+ * <p><b>Threads.</b> The rules of {@link GroupSource} apply.
+ */
 public final class RecordSource implements GroupSource {
 
     private final Instance instance;
@@ -40,7 +47,11 @@ public final class RecordSource implements GroupSource {
         this.lease = new MemberLease(store, id);
     }
 
-    /** Reads the record first, since this instance's watch of a dead group counts from then, and opening a log takes time. */
+    /**
+     * Emits the instance's address. If it has no address yet, the address is chosen by the route to the store's host.
+     * In that case the record is read first, because the wait for a dead group counts from the first read, and can then
+     * overlap with the opening of the log.
+     */
     @Override
     public Mono<String> ownAddress(Runnable waits) {
         Mono<String> chosen = store.record()
@@ -63,7 +74,10 @@ public final class RecordSource implements GroupSource {
         return ((StoreDiscovery) instance.settings().discovery()).port();
     }
 
-    /** Two processes on one machine may have found the same port free. */
+    /**
+     * Forgets the chosen address, unless the user has fixed the port. Two processes on one machine may have found the
+     * same port free, and the loser must choose again.
+     */
     @Override
     public boolean givesPortUp() {
         String listen = instance.settings().listen();
@@ -75,6 +89,7 @@ public final class RecordSource implements GroupSource {
         return isFreeToChoose;
     }
 
+    /** Returns true. No settle time is needed, because the record's compare-and-set admits only one founder. */
     @Override
     public boolean hasSettled() {
         return true;
@@ -113,6 +128,7 @@ public final class RecordSource implements GroupSource {
 
     @Override
     public Mono<Void> leave(@Nullable LocalNode<?, ?> member) {
+        // If no member has applied anything, the state machines still hold the state from before this membership.
         Mono<AppliedView> kept = Mono.justOrEmpty(instanceState.machines().held());
         LastWrite last = new LastWrite(store, id, lease);
         return member == null

@@ -22,20 +22,33 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * The rounds of a member whose group has a store. It asks its leader for the lease, reads the record if the leader cannot vouch for it, and
- * finds out when the group is to be given up.
+ * Checks periodically whether a running member must give its group up and search again. That is the case if the record
+ * names another group, if the group has ended, or if the member has no leader and cannot expect one. Without this
+ * check, the survivor of a lost majority would wait for ever. {@link RecordSource} starts one watch for each member.
  *
- * <p><b>Threads.</b> The control queue.
+ * <p>Each round asks the leader about the lease. A follower reads the record itself only if it has a reason, so the
+ * load on the store does not grow with the group. On the leader, the watch also marks silent members for removal.
+ *
+ * <p><b>Threads.</b> Runs on the control queue.
  */
 public final class RecordWatch {
 
-    /** No list says who is gone, so silence does. By then a default session has run out. */
+    /**
+     * The leader treats a member as gone after this much silence, since there is no list of instances that could tell.
+     * A session with the default time has run out by then.
+     */
     public static final Duration GONE_AFTER = Duration.ofSeconds(30);
 
-    /** An election must not pass for the end of the group. */
+    /**
+     * How many election timeouts a member must be without a leader before it gives up, so that an ordinary election is
+     * not mistaken for the end of the group.
+     */
     private static final int LEADERLESS_TIMEOUTS = 3;
 
-    /** A store that has just come back answers the leader, too, by then. */
+    /**
+     * How many reads in a row must succeed before a follower offers to lead. If the store has just come back from an
+     * outage, the leader has reached it too by then, and no handover is needed.
+     */
     private static final int READS_BEFORE_OFFER = 3;
 
     private final Instance instance;
@@ -44,8 +57,14 @@ public final class RecordWatch {
     private final LocalNode<?, ?> member;
     private final MemberLease lease;
     private final GroupOrigin group;
-    private final Map<String, Long> heardNanos = new HashMap<>(); // by the address of each member
-    private long ledNanos;
+
+    /** When each member was last heard, by its address. Only the leader lets these times grow old. */
+    private final Map<String, Long> heardNanos = new HashMap<>();
+
+    /** When this member last knew a leader, or when the watch began. */
+    private long leaderSeenNanos;
+
+    /** Counts the consecutive rounds with a successful read. A round without a read resets the count too. */
     private int readsInARow;
 
     RecordWatch(
@@ -61,12 +80,12 @@ public final class RecordWatch {
         this.member = member;
         this.lease = lease;
         this.group = group;
-        this.ledNanos = instance.nanoTime();
+        this.leaderSeenNanos = instance.nanoTime();
     }
 
-    /** Emits once the group is to be given up. */
+    /** Runs rounds, and emits the reason as soon as the member must give its group up. */
     Mono<Departure> run() {
-        return Mono.defer(() -> instance.pause(isInOrder() ? LeaseTimes.RENEWAL : RecordSearch.PAUSE))
+        return Mono.defer(() -> instance.pause(isHealthy() ? LeaseTimes.RENEWAL : RecordSearch.PAUSE))
                 .then(Mono.defer(() -> lease.refresh(readsInARow >= READS_BEFORE_OFFER)))
                 .then(Mono.defer(this::readIfInDoubt))
                 .then(Mono.fromSupplier(this::check))
@@ -78,14 +97,15 @@ public final class RecordWatch {
         return lease.isElected() || member.status().leadership().leaderId() != null;
     }
 
-    private boolean isInOrder() {
+    /** Returns whether this member follows a leader that renews on time, or leads and sees the record by renewing. */
+    private boolean isHealthy() {
         return lease.isElected() || (hasLeader() && store.health().isRenewed());
     }
 
     private Mono<RecordVersion> readIfInDoubt() {
         int before = readsInARow;
         readsInARow = 0;
-        return isInOrder() && !outranksLeader()
+        return isHealthy() && !outranksLeader()
                 ? Mono.empty()
                 : store.record()
                         .readWithAge()
@@ -93,7 +113,10 @@ public final class RecordWatch {
                         .onErrorComplete();
     }
 
-    /** A leader hands over for a priority only to a member that has shown that it reaches the store. */
+    /**
+     * Returns whether this member has a higher priority than its leader. Such a member keeps reading the record,
+     * because a leader hands over for a priority only to a member that has shown that it reaches the store.
+     */
     private boolean outranksLeader() {
         RaftStatus status = member.status();
         return status.peers().stream()
@@ -103,10 +126,11 @@ public final class RecordWatch {
                         && leader.priority() < instance.settings().leaderPriority());
     }
 
+    /** Ends a round. Returns the reason to give the group up, or null if the member stays. */
     private @Nullable String check() {
         RecordVersion seen = store.record().latest();
         store.health().publish(instance.logPrefix(member.id()));
-        tellWhoIsGone();
+        updateListedMembers();
         if (!seen.names(group)) {
             return "gives its group up, because the record in the store "
                     + (seen.record().getOrigin().equals(group)
@@ -114,20 +138,23 @@ public final class RecordWatch {
                             : "no longer names the group");
         }
         if (hasLeader()) {
-            ledNanos = instance.nanoTime();
+            leaderSeenNanos = instance.nanoTime();
             instanceState.reports().members(member.id(), member.membership().members());
             return null;
         }
-        return whyLost(seen, Duration.ofNanos(instance.nanoTime() - ledNanos));
+        return reasonToGiveUp(seen, Duration.ofNanos(instance.nanoTime() - leaderSeenNanos));
     }
 
-    private @Nullable String whyLost(RecordVersion seen, Duration leaderless) {
+    /** Returns why a member without a leader must give its group up, or null if it should keep waiting. */
+    private @Nullable String reasonToGiveUp(RecordVersion seen, Duration leaderless) {
         boolean isLong = leaderless.compareTo(GroupSource.JOIN_TIMEOUT) >= 0;
+        // A member that is still joining has none of the group's state, so it loses nothing by searching again.
         if (member.applier().view().index() == 0) {
             return isLong
                     ? "has heard from no leader for " + GroupSource.JOIN_TIMEOUT.toSeconds() + " s while it joined"
                     : null;
         }
+        // Without a successful read in this round, the known record may be out of date.
         if (readsInARow == 0
                 || leaderless.compareTo(
                                 instance.settings().config().electionTimeout().multipliedBy(LEADERLESS_TIMEOUTS))
@@ -138,13 +165,18 @@ public final class RecordWatch {
             return "gives its group up, because no leader has renewed the lease for "
                     + seen.lasts().toSeconds() + " s";
         }
+        // A leader that renews without listing this member has removed the member, and will not contact it again.
         boolean isLeftOut = seen.mayServe()
                 && !instanceState.listing().namesThisInstance(seen.record().getAddressesList());
         return isLong && isLeftOut ? "gives its group up, because the group goes on without it" : null;
     }
 
-    /** A member without a leader waits for the lease and not for voters, so it names nobody. */
-    private void tellWhoIsGone() {
+    /**
+     * Gives the member the addresses that count as listed, which discovery by a list would take from DNS. The leader
+     * omits members that have been silent for {@link #GONE_AFTER}, which leads to their removal. A member without a
+     * leader lists no address, because it waits for the lease to run out and not for particular voters to return.
+     */
+    private void updateListedMembers() {
         long now = instance.nanoTime();
         List<Peer> peers = member.status().peers();
         List<String> addresses =

@@ -26,18 +26,24 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * Begins the next group in one replace of the record. Everything is read and loaded before, so a program that cannot use it changes
- * nothing in the store.
+ * Makes this instance the founder of the next group, after {@link RecordSearch} has decided that the recorded group is
+ * over or that there is no record. The takeover is a single compare-and-set of the record, so only one of several
+ * competing instances wins.
  *
- * <p><b>Threads.</b> The control queue.
+ * <p>The new group begins with the stored claims, and with the newer of the saved state and this instance's own state.
+ * Both are loaded before the write, so a program that cannot use them changes nothing in the store.
+ *
+ * <p><b>Threads.</b> Runs on the control queue.
  */
 record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Supplier<SearchNote> own) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
 
-    /** Empty if the record has changed. */
+    /** Tries to take the record over. The result is empty if another write has changed the record first. */
     Mono<Decision> attempt(RecordVersion seen, List<Answer> answers) {
         GroupRecord.Builder record = seen.record().toBuilder();
+        // This instance has the state of a later group than the record names, so the store has lost writes. The stored
+        // claims are out of date, and must not override the claims in that state.
         if (Positions.of(machines.held()).getFirstTerm() > record.getOrigin().getFirstTerm()) {
             store.health().turnedBack("is older than the state of this instance");
             record.clearClaims().clearClaimsBase();
@@ -47,23 +53,32 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
                 .flatMap(claims -> replace(seen, record, claims, answers));
     }
 
-    /** Loads what a takeover would need, and so finds out whether this program can use it. */
+    /** Loads the state and the claims without writing, to find out early whether this program can use them. */
     Mono<Void> prepare(RecordVersion seen) {
         return loadIfNewer(seen.record().toBuilder())
                 .then(store.claims().read(seen.record()))
                 .then();
     }
 
+    /**
+     * Loads the saved state if it is newer than this instance's state. If an operator has deleted the saved state to
+     * reset the group, its name is removed from the next record.
+     */
     private Mono<Void> loadIfNewer(GroupRecord.Builder record) {
         if (!Positions.isNewer(record.getState().getPosition(), Positions.of(machines.held()))) {
             return Mono.empty();
         }
         return store.states()
                 .read(record.getState())
-                .switchIfEmpty(Mono.fromRunnable(() -> record.clearState().clearStateIsFinal())) // an operator's reset
+                .switchIfEmpty(Mono.fromRunnable(() -> record.clearState().clearStateIsFinal()))
                 .flatMap(this::load);
     }
 
+    /**
+     * Replaces this instance's state with the saved state. If the old state has writes that the saved state may lack,
+     * the old state is first saved to a file. During the load, the state machines count as empty, because a failure
+     * would leave them half restored.
+     */
     private Mono<Void> load(StoredState saved) {
         GroupOrigin group = Origins.of(Roster.of(
                 saved.getMetadata().getConfState(), saved.getMetadata().getGroup()));
@@ -77,12 +92,17 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
                 .then();
     }
 
+    /**
+     * Writes the first record of the new group. The record keeps the saved state and the claims, in case this instance
+     * dies before it stores its own. The group serves only after its first renewal.
+     */
     private Mono<Decision> replace(
             RecordVersion seen,
             GroupRecord.Builder record,
             Map<String, Map<String, byte[]>> claims,
             List<Answer> answers) {
         SearchNote self = own.get();
+        // Fencing tokens begin above the last group's ceiling. The clock gives a floor even if the record was deleted.
         long micros =
                 TimeUnit.MILLISECONDS.toMicros(instance.threads().wallClock().millis());
         record.setTokenCeiling(Math.max(record.getTokenCeiling(), micros));
@@ -100,8 +120,9 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
                 .clearSecret()
                 .clearAddresses()
                 .addAddresses(self.getAddress());
+        // Keep the addresses that have answered, so that the next founder asks them if this instance dies right away.
         others.forEach(
-                other -> record.addAddresses(other.getAddress())); // they are asked again if this instance dies now
+                other -> record.addAddresses(other.getAddress()));
         return store.record().replace(seen, record.build()).map(written -> {
             if (seen.record().hasState() && !record.hasState()) {
                 LOG.warn(
