@@ -7,13 +7,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Turns the errors of drivers into messages for operators. */
+/**
+ * Turns the errors of drivers into exceptions that tell an operator what is wrong, and which SQL statement mends it.
+ * {@link Table} and {@link KeptConnection} pass the drivers' errors through this class. The messages appear in logs and
+ * alarms, so connection URLs and passwords are masked. This class has no state, and any thread may call it.
+ */
 final class Diagnosis {
 
-    /** Causes may form a ring. */
+    /** Limits the walk along a chain of causes, because the chain may be a cycle. */
     private static final int MAX_CAUSES = 16;
 
-    /** A password may hold any character, so the rest of the line goes with it. */
+    /**
+     * Matches a connection URL or a password. A password may contain any character, so the match extends to the end of
+     * the line.
+     */
     private static final Pattern SECRET =
             Pattern.compile("(?i)((?:jdbc|r2dbcs?):\\w+:|(?:password|pwd)\\d?\\s*=|://(?=\\S*:.*@)).*");
 
@@ -21,7 +28,10 @@ final class Diagnosis {
 
     private Diagnosis() {}
 
-    /** Always fails. It asks the connection for its schema if the table is missing, and for its user if a right is. */
+    /**
+     * Returns a publisher that always fails with an explanation of the error. To complete the message, it queries the
+     * connection's schema if the table is missing, and the connection's user if a right is missing.
+     */
     static <T> Mono<T> explain(Link link, Throwable error) {
         if (error instanceof DatabaseException) {
             return Mono.error(error);
@@ -32,7 +42,7 @@ final class Diagnosis {
                         .flatMap(place -> Mono.error(new SchemaException(
                                 "The table reactor_raft was not found" + place + ".",
                                 link.dialect().createTable(),
-                                safe(error))));
+                                unlessSecret(error))));
             case NO_KEY -> Mono.error(noKey());
             case NO_RIGHT ->
                 link.query("SELECT CURRENT_USER", List.of(String.class))
@@ -76,20 +86,20 @@ final class Diagnosis {
             // MySQL does not tell a user without rights whether a table exists.
             problem += " If the table is missing too, create it first: " + dialect.createTable() + ".";
         }
-        return new SchemaException(problem, dialect.grant(user), safe(error));
+        return new SchemaException(problem, dialect.grant(user), unlessSecret(error));
     }
 
     static SchemaException mayNotCreate(Dialect dialect, Throwable error) {
         return new SchemaException(
                 "The table reactor_raft was not found, and this user may not create it.",
                 dialect.createTable(),
-                safe(error));
+                unlessSecret(error));
     }
 
     static DatabaseException readOnly(@Nullable Throwable error) {
         return new DatabaseException(
                 "The connection to the database is read-only, but the group needs the primary server. The next call takes a new connection.",
-                error == null ? null : safe(error));
+                error == null ? null : unlessSecret(error));
     }
 
     static Throwable noConnection(Throwable error) {
@@ -108,11 +118,11 @@ final class Diagnosis {
                 message.append(": ").append(text);
             }
         });
-        return new DatabaseException(message.toString(), safe(error));
+        return new DatabaseException(message.toString(), unlessSecret(error));
     }
 
-    /** The error, unless its stack trace could show a password. */
-    private static @Nullable Throwable safe(Throwable error) {
+    /** Returns the error for use as a cause, or null if its stack trace could show a password. */
+    private static @Nullable Throwable unlessSecret(Throwable error) {
         return causes(error)
                         .flatMap(cause -> Stream.concat(
                                 Stream.of(cause),

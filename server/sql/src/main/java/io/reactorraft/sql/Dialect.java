@@ -9,14 +9,19 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What differs between the databases. MariaDB speaks as MySQL does. */
+/**
+ * The SQL and the error codes that differ between the supported databases, so that {@link Table} needs only one version
+ * of each operation. Each {@link Link} detects its dialect when it connects. MariaDB uses the dialect of MySQL.
+ */
 enum Dialect {
     POSTGRESQL("NOT pg_is_in_recovery()"),
     // Some versions give these variables as numbers, and others as words.
     MYSQL("CONCAT(@@global.read_only) IN ('0', 'OFF') AND CONCAT(@@global.innodb_read_only) IN ('0', 'OFF')"),
     H2("NOT READONLY()");
 
+    /** An SQL condition that is true on a primary server, and false on a replica or a read-only server. */
     private final String isPrimary;
+
     private final String createTable;
 
     Dialect(String isPrimary) {
@@ -24,7 +29,10 @@ enum Dialect {
         this.createTable = script("schema-" + name().toLowerCase(Locale.ROOT) + ".sql");
     }
 
-    /** The first call reads the scripts, so its thread must be free to block. */
+    /**
+     * Returns the dialect for a driver's product name. The first call loads the schema scripts from the class path, so
+     * the calling thread must be allowed to block.
+     */
     static Dialect of(String product) {
         String name = product.toLowerCase(Locale.ROOT);
         if (name.contains("postgresql")) {
@@ -54,12 +62,19 @@ enum Dialect {
         return createTable;
     }
 
-    /** A query with at least one row. The first column is null on a read-only server, and the others are null if no record matches. */
+    /**
+     * Returns a query that reads records and checks the server's role in one statement. The outer join yields a row
+     * even if no record matches. The first column is null on a read-only server, and the other columns are null if no
+     * record matches.
+     */
     String select(String columns, String condition) {
         return selectWithRole(columns) + " FROM (SELECT 1 AS n) one_row LEFT JOIN reactor_raft ON " + condition;
     }
 
-    /** A query with that first column, and the server's time in milliseconds since 1970. The session's time zone does not matter. */
+    /**
+     * Returns a query for the server's role, as in {@link #select}, and for the server's time in epoch milliseconds.
+     * The result does not depend on the session's time zone.
+     */
     String timeQuery() {
         return selectWithRole(
                 switch (this) {
@@ -74,13 +89,19 @@ enum Dialect {
         return "SELECT CASE WHEN " + isPrimary + " THEN 'primary' END AS server_role, " + columns;
     }
 
-    /** An insert of these rows. PostgreSQL would log each lost race as an error. With the columns, it also refuses a table without the key. */
+    /**
+     * Returns an insert of these rows. PostgreSQL gets an {@code ON CONFLICT} clause, because it would otherwise log
+     * each lost race as an error. The clause names the key's columns, so it also fails on a table without the key.
+     */
     String insert(String columnsAndRows) {
         String insert = "INSERT INTO reactor_raft " + columnsAndRows;
         return this == POSTGRESQL ? insert + " ON CONFLICT (group_name, record_name) DO NOTHING" : insert;
     }
 
-    /** A query that has a row if the table has its key. Empty if {@link #insert} fails without the key. */
+    /**
+     * Returns a query that yields a row if the table has its key. The result is empty if no query is needed, because
+     * {@link #insert} fails without the key.
+     */
     Optional<String> keyQuery() {
         String ofTheKey =
                 " HAVING COUNT(*) = 2 AND SUM(CASE WHEN LOWER(column_name) IN ('group_name', 'record_name') THEN 1 END) = 2";
@@ -95,7 +116,7 @@ enum Dialect {
         };
     }
 
-    /** A query for the schemas in which the connection looks for tables, as one text. */
+    /** Returns a query for the schemas in which the connection looks for tables, as one text. */
     String schemaQuery() {
         return switch (this) {
             case POSTGRESQL -> "SELECT array_to_string(current_schemas(false), ', ')";
@@ -104,7 +125,7 @@ enum Dialect {
         };
     }
 
-    /** MySQL gets bytes, so that the character set of the connection does not matter. */
+    /** Converts a name to a parameter. MySQL gets bytes, so that the connection's character set does not matter. */
     Object encode(String name) {
         return this == MYSQL ? name.getBytes(StandardCharsets.UTF_8) : name;
     }
@@ -117,7 +138,9 @@ enum Dialect {
         return this == MYSQL ? new String((byte[]) name, StandardCharsets.UTF_8) : (String) name;
     }
 
-    /** Takes the user as {@code CURRENT_USER} gives it. */
+    /**
+     * Returns the statement that grants the store's rights. The user must be spelled as {@code CURRENT_USER} gives it.
+     */
     String grant(String user) {
         int at = user.lastIndexOf('@');
         String grantee = this == MYSQL && at >= 0
@@ -131,6 +154,7 @@ enum Dialect {
         return mark + name.replace(mark, mark + mark) + mark;
     }
 
+    /** Classifies an error by its SQLSTATE on PostgreSQL, and by the vendor's error code on the other databases. */
     Fault faultOf(@Nullable String sqlState, int code) {
         return switch (this) {
             case POSTGRESQL ->

@@ -5,7 +5,10 @@ import javax.sql.DataSource;
 /** A {@link SqlGroupStore} over JDBC. It calls the driver on threads of its own. */
 public final class JdbcGroupStore extends Table implements SqlGroupStore {
 
-    /** Does not connect yet. The data source must lead to the primary server, and must stay open until the store is closed. */
+    /**
+     * Creates a store, which connects at its first call. The data source must lead to the primary server, and must stay
+     * open until the store is closed.
+     */
     public JdbcGroupStore(DataSource dataSource) {
         super(threads -> JdbcLink.connector(dataSource, threads));
     }

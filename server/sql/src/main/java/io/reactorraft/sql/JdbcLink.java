@@ -19,12 +19,23 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** A connection of JDBC. Thread-safe: a statement holds the monitor, so a busy connection never goes back to its pool. */
+/**
+ * Adapts one JDBC connection to {@link Link}, for {@link JdbcGroupStore}. JDBC blocks, so every call to the driver runs
+ * on {@link StoreThreads}. The link turns auto-commit on and dirty reads off, because the store must confirm and read
+ * only committed changes. It restores the settings at the end, since the connection may belong to a pool.
+ *
+ * <p><b>Threads.</b> Any thread may call. A running statement holds this object's monitor, so a busy connection never
+ * goes back to its pool.
+ */
 final class JdbcLink implements Link {
 
-    /** MariaDB's driver cannot abort a read, so this frees its thread and its place in the pool. */
+    /**
+     * Ends a read from a silent server. MariaDB's driver cannot abort a read, so only this timeout frees the thread and
+     * the connection's place in the pool.
+     */
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Finds the first host of a JDBC URL. Group 1 is an IPv6 address, and group 2 is a name or an IPv4 address. */
     private static final Pattern HOST =
             Pattern.compile("^[\\w:+-]+//(?:[^/?;]*@)?(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]+))(?::\\d+)?(?:[,/?;]|$)");
 
@@ -32,7 +43,11 @@ final class JdbcLink implements Link {
     private final StoreThreads threads;
     private final Dialect dialect;
     private final Optional<String> host;
+
+    /** The steps that undo this link's changes to the connection's settings, with the latest change first. */
     private final Deque<Step> restore = new ArrayDeque<>();
+
+    /** The statement that is being executed, so that {@link #abort} can cancel it from another thread. */
     private volatile @Nullable Statement running;
 
     private JdbcLink(Connection connection, StoreThreads threads) throws SQLException {
@@ -45,7 +60,7 @@ final class JdbcLink implements Link {
             connection.setNetworkTimeout(Runnable::run, (int) NETWORK_TIMEOUT.toMillis());
             restore.push(() -> connection.setNetworkTimeout(Runnable::run, timeout));
         } catch (SQLFeatureNotSupportedException e) {
-            // The timeout only frees a thread that aborting has not freed.
+            // The link works without the timeout, which is only a fallback for an abort that has no effect.
         }
         if (!connection.getAutoCommit()) {
             connection.setAutoCommit(true);
@@ -57,6 +72,7 @@ final class JdbcLink implements Link {
         }
     }
 
+    /** Returns a publisher that opens a new link for each subscription. */
     static Mono<Link> connector(DataSource source, StoreThreads threads) {
         Objects.requireNonNull(source, "dataSource");
         return threads.call(() -> open(source, threads));
@@ -73,7 +89,7 @@ final class JdbcLink implements Link {
         }
     }
 
-    /** The first host of the URL. */
+    /** Returns the first host of the URL, or empty if the URL names no host. */
     static Optional<String> hostOf(String url) {
         Matcher plain = HOST.matcher(url.replaceFirst("//(?:address=)?\\(host=([^),]+).*", "//$1"));
         return plain.find() ? Optional.of(plain.group(plain.group(1) != null ? 1 : 2)) : Optional.empty();
@@ -141,7 +157,8 @@ final class JdbcLink implements Link {
 
     @Override
     public Mono<Void> abort() {
-        // A server keeps the session of a statement that waits for a lock, even if the socket is closed.
+        // Cancel the statement first. A server keeps the session of a statement that waits for a lock, even after the
+        // socket is closed.
         Statement statement = running;
         Mono<Void> cancel = statement == null ? Mono.empty() : attempt(statement::cancel);
         return threads.subscribe(cancel.timeout(KeptConnection.GRACE, Mono.empty(), threads.serial())
@@ -159,6 +176,7 @@ final class JdbcLink implements Link {
         }
     }
 
+    /** Runs a step of the clean-up and ignores its failure, so that the following steps still run. */
     private Mono<Void> attempt(Step step) {
         return threads.call(() -> {
                     step.run();

@@ -15,40 +15,59 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Runs calls in turn on one connection, and replaces the connection when it fails, hangs or is old. An attempt to connect belongs to no call, so a
- * slow attempt serves a later call.
+ * Keeps one database connection for a {@link Table}, and runs the table's calls on it, one at a time. If each call
+ * borrowed a connection, an exhausted pool could delay the leader's renewals until the group loses its lease.
  *
- * <p><b>Threads.</b> Any thread may subscribe. The serial scheduler owns the state, and signals.
+ * <p>The connection is replaced when it fails, hangs or is old. An attempt to connect is independent of the call that
+ * caused it. So a login that takes longer than the caller waits still serves a later call.
+ *
+ * <p><b>Threads.</b> Any thread may subscribe. The state changes only on the serial scheduler, which also signals the
+ * results.
  */
 final class KeptConnection {
 
-    /** Calls that wait or run. */
+    /** The maximum number of calls that wait or run. A further call fails at once. */
     static final int MAX_CALLS = 256;
 
-    /** For a call that nobody cancels. Pools give up after 30 s, and their message tells more than ours. */
+    /**
+     * The timeout of a call that its caller does not cancel. It is longer than the 30 s after which pools give up,
+     * because a pool's error message says more than a plain timeout.
+     */
     static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    /** A cancelled statement, or the test of a connection, may take this long before it costs the connection. */
+    /**
+     * How long a cancelled call or the test of a connection may run, from its start, before the connection is aborted.
+     */
     static final Duration GRACE = Duration.ofSeconds(1);
 
-    /** A connection that was idle for longer is tested first. A leader's renewals come more often, and need no test. */
+    /**
+     * A connection that was idle for longer is tested before its next call. A leader renews more often, so its renewals
+     * need no test.
+     */
     static final Duration MAX_IDLE = Duration.ofSeconds(2);
 
-    /** An older connection is replaced, as pools do by default. Its user may be rotated away, or its server may be drained. */
+    /**
+     * The age at which a connection is replaced, as pools do by default. The connection's credentials may have been
+     * rotated, or its server may be being drained.
+     */
     static final Duration MAX_AGE = Duration.ofMinutes(30);
 
-    /** So long, a new connection outlasts a missing table or right. Otherwise each call would log in anew until somebody mends that. */
+    /**
+     * Up to this age, a connection is kept after a {@link SchemaException}. Otherwise every call would log in again
+     * until an operator mends the table or the rights.
+     */
     static final Duration FRESH = Duration.ofSeconds(5);
 
-    /** While calls wait, an attempt to connect is joined by another after this time. */
+    /** If calls are waiting and an attempt to connect has had no answer for this time, a parallel attempt begins. */
     static final Duration CONNECT_INTERVAL = Duration.ofSeconds(2);
 
-    /** After so many unanswered attempts in a row, attempts are two intervals apart. */
+    /** After this many unanswered attempts in a row, the interval between attempts is doubled. */
     static final int QUICK_ATTEMPTS = 16;
 
     /**
-     * After so many, which takes eight minutes, they are a {@link #TIMEOUT} apart. An unanswered attempt may hold a socket: JDBC has no way
-     * to cancel it, and drivers of R2DBC keep the socket if it is cancelled.
+     * After this many unanswered attempts, which take about eight minutes, the interval grows to {@link #TIMEOUT}. Each
+     * unanswered attempt may hold a socket: JDBC cannot cancel an attempt, and R2DBC drivers keep the socket of a
+     * cancelled attempt.
      */
     static final int FREQUENT_ATTEMPTS = 128;
 
@@ -56,18 +75,31 @@ final class KeptConnection {
     private final Scheduler serial;
     private final AtomicInteger calls = new AtomicInteger();
     private final Deque<Call<?>> waiting = new ArrayDeque<>();
+
+    /** Completes when the store is closed and has given its connections back. */
     private final Sinks.Empty<Void> released = Sinks.empty();
 
     private @Nullable Link link;
-    private @Nullable Link successor; // takes over between two calls
+
+    /** A new connection that replaces {@link #link} as soon as no call is running. */
+    private @Nullable Link successor;
     private @Nullable Call<?> running;
+
+    /** The timer that holds the next attempt to connect back, or null if an attempt may begin. */
     private @Nullable Disposable connectPause;
+
     private long attempts;
+
+    /** The value of {@link #attempts} at the last answer. The difference is the number of unanswered attempts. */
     private long lastAnsweredAttempt;
+
     private long connectedNanos;
     private long replaceAtNanos;
     private long lastUsedNanos;
+
+    /** The number of connections that are being released or aborted. {@link #close} waits for them. */
     private int closingLinks;
+
     private boolean closed;
 
     KeptConnection(Mono<Link> connector, Scheduler serial) {
@@ -75,7 +107,10 @@ final class KeptConnection {
         this.serial = serial;
     }
 
-    /** Any error of the work costs the connection. Even a missing table may be the fault of a user that was dropped. */
+    /**
+     * Queues the work, and emits its result. Any error of the work causes the connection to be replaced, except as
+     * {@link #FRESH} allows. Even a missing table may be the connection's fault, for example if its user was dropped.
+     */
     <T> Mono<T> call(Function<Link, Mono<T>> work) {
         return Mono.defer(() -> {
             if (calls.incrementAndGet() > MAX_CALLS) {
@@ -110,6 +145,7 @@ final class KeptConnection {
         });
     }
 
+    /** Takes the next step after each change of the state: switches connections, closes, connects or starts a call. */
     private void advance() {
         if (closed) {
             failWaiting(closedError());
@@ -136,7 +172,7 @@ final class KeptConnection {
             } else if (now() - lastUsedNanos > MAX_IDLE.toNanos()) {
                 Call<?> test = new Call<>(idle -> idle.query("SELECT 1", List.of()));
                 test.run(link);
-                // Nobody waits for the test, so it has the grace of a cancelled call.
+                // Cancelling sets the test's deadline: the connection is aborted unless it answers within GRACE.
                 test.cancel();
             } else {
                 waiting.remove().run(link);
@@ -145,7 +181,10 @@ final class KeptConnection {
         }
     }
 
-    /** The old connection serves until the new one is there, so an exhausted pool or a wrong password stops nothing. */
+    /**
+     * Begins to replace an old connection. The old connection serves until the new connection is open, so an exhausted
+     * pool or a wrong password stops no call.
+     */
     private void replaceIfOld() {
         if (now() - replaceAtNanos >= 0) {
             replaceAtNanos = now() + MAX_AGE.toNanos();
@@ -171,6 +210,7 @@ final class KeptConnection {
         return unanswered < FREQUENT_ATTEMPTS ? CONNECT_INTERVAL.multipliedBy(2) : TIMEOUT;
     }
 
+    /** Accepts a new connection, or releases it if a parallel attempt has won or the store is closed. */
     private void connected(Link arrived, boolean isForAge) {
         answered();
         if ((link == null || isForAge) && successor == null && !closed) {
@@ -181,7 +221,9 @@ final class KeptConnection {
     }
 
     private void notConnected(long attempt, Throwable error) {
-        if (attempt == attempts) { // the end of an older attempt says nothing of the server as it is now
+        // Only the latest attempt counts. The failure of an older attempt says nothing about the server's present
+        // state.
+        if (attempt == attempts) {
             answered();
         }
         if (link == null && successor == null) {
@@ -189,7 +231,7 @@ final class KeptConnection {
         }
     }
 
-    /** The server answers again, so the attempts of this outage do not slow those of the next one down. */
+    /** Resets the backoff, so that the attempts of this outage do not slow down the reconnect after the next outage. */
     private void answered() {
         lastAnsweredAttempt = attempts;
         endConnectPause();
@@ -212,7 +254,7 @@ final class KeptConnection {
     private void awaitClosing(Mono<Void> closing) {
         closingLinks++;
         Runnable done = () -> post(() -> closingLinks--);
-        // A broken connection often fails to close, and nobody can act on that.
+        // A broken connection often fails to close. The error is ignored, because nothing can be done about it.
         closing.timeout(GroupStore.PATIENCE, serial).subscribe(null, error -> done.run(), done);
     }
 
@@ -244,6 +286,7 @@ final class KeptConnection {
         return serial.now(TimeUnit.NANOSECONDS);
     }
 
+    /** One queued or running piece of work, with the sink for its result. */
     private final class Call<T> {
 
         private final Function<Link, Mono<T>> work;
@@ -270,6 +313,7 @@ final class KeptConnection {
                             }));
         }
 
+        /** Removes a waiting call. A running call may finish within its grace, and otherwise loses the connection. */
         void cancel() {
             if (!waiting.remove(this) && equals(running)) {
                 postAfter(beganNanos + GRACE.toNanos() - now(), () -> finish(false));

@@ -9,12 +9,18 @@ public final class R2dbcGroupStore extends Table implements SqlGroupStore {
 
     private final @Nullable String host;
 
-    /** Does not connect yet. The factory must lead to the primary server, and must stay open until the store is closed. */
+    /**
+     * Creates a store, which connects at its first call. The factory must lead to the primary server, and must stay
+     * open until the store is closed.
+     */
     public R2dbcGroupStore(ConnectionFactory connectionFactory) {
         this(connectionFactory, null);
     }
 
-    /** Also takes the answer of {@link #host()}, because a connection factory does not tell its URL. */
+    /**
+     * Creates a store that reports this host from {@link #host()}. The store cannot find the database's host by itself,
+     * because a connection factory does not reveal its URL.
+     */
     public R2dbcGroupStore(ConnectionFactory connectionFactory, @Nullable String host) {
         super(threads -> R2dbcLink.connector(connectionFactory, threads));
         this.host = host;

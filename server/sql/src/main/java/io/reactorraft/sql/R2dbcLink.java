@@ -19,20 +19,32 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A connection of R2DBC. It calls the driver on threads that may block, because the driver of H2 blocks. Thread-safe. */
+/**
+ * Adapts one R2DBC connection to {@link Link}, for {@link R2dbcGroupStore}. The link turns auto-commit on and dirty
+ * reads off, because the store must confirm and read only committed changes. It restores the settings when it releases
+ * the connection, which may belong to a pool. R2DBC cannot cancel a statement, so this class also has each database's
+ * way of ending a statement that waits for a lock.
+ *
+ * <p><b>Threads.</b> Any thread may call. The driver is called on {@link StoreThreads}, because H2's driver blocks.
+ */
 final class R2dbcLink implements Link {
 
+    /**
+     * Matches a parameter marker. The drivers of PostgreSQL and H2 get numbered markers instead, such as {@code $1}.
+     */
     private static final Pattern MARKER = Pattern.compile("\\?");
 
     /** Ends an attempt to connect that a driver or a pool would never end. A connection that comes later is lost. */
-    private static final Duration MAX_ATTEMPT = Duration.ofMinutes(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(10);
 
     /**
-     * MySQL lets a statement wait for the lock of a table for a day or a year, and keeps its session meanwhile. Its drivers of R2DBC cannot
-     * cancel the statement, so the server has to end the wait, before the node gives the call up.
+     * Limits a wait for a lock to 2 s, so that the server ends the wait before the node gives the call up. By default,
+     * MySQL and MariaDB let a statement wait for a table's lock for a day or a year, and keep its session meanwhile.
+     * Their R2DBC drivers cannot cancel the statement.
      */
     private static final String LOCK_WAITS = "lock_wait_timeout = 2, innodb_lock_wait_timeout = 2";
 
+    /** Reads the session's own limits, in the form of the assignments that restore them. */
     private static final String PRESENT_LOCK_WAITS =
             "SELECT CONCAT('lock_wait_timeout = ', @@session.lock_wait_timeout,"
                     + " ', innodb_lock_wait_timeout = ', @@session.innodb_lock_wait_timeout)";
@@ -40,7 +52,11 @@ final class R2dbcLink implements Link {
     private final Connection connection;
     private final StoreThreads threads;
     private final Dialect dialect;
+
+    /** Whether the connection arrived with auto-commit turned off. */
     private final boolean manualCommit;
+
+    /** Whether the connection arrived with the isolation level "read uncommitted". */
     private final boolean dirtyReads;
 
     private volatile Mono<?> restoreLockWaits = Mono.empty();
@@ -53,12 +69,13 @@ final class R2dbcLink implements Link {
         dirtyReads = IsolationLevel.READ_UNCOMMITTED.equals(connection.getTransactionIsolationLevel());
     }
 
+    /** Returns a publisher that opens a new link for each subscription. */
     static Mono<Link> connector(ConnectionFactory factory, StoreThreads threads) {
         Objects.requireNonNull(factory, "connectionFactory");
-        // Mono.from would cancel the factory at its first connection.
+        // Mono.from would cancel the factory's publisher as soon as that publisher has emitted the connection.
         return threads.subscribe(Flux.<Connection>defer(() -> Flux.from(factory.create()))
                         .single()
-                        .timeout(MAX_ATTEMPT, threads.serial()))
+                        .timeout(CONNECT_TIMEOUT, threads.serial()))
                 .flatMap(connection -> threads.call(
                                 () -> new R2dbcLink(connection, dialectOf(factory, connection), threads))
                         .flatMap(link -> link.configure(true, IsolationLevel.READ_COMMITTED)
@@ -68,7 +85,10 @@ final class R2dbcLink implements Link {
                                 Mono.from(connection.close()).onErrorComplete().then(Mono.error(error))));
     }
 
-    /** As its product, MySQL's driver gives the comment of the server's build, such as "Source distribution". */
+    /**
+     * Detects the dialect from the product name, or else from the factory's name. MySQL's driver reports the comment of
+     * the server's build as the product name, such as "Source distribution".
+     */
     private static Dialect dialectOf(ConnectionFactory factory, Connection connection) {
         try {
             return Dialect.of(connection.getMetadata().getDatabaseProductName());
@@ -77,12 +97,16 @@ final class R2dbcLink implements Link {
         }
     }
 
+    /** Changes or restores only those settings that were unsuitable when the connection arrived. */
     private Mono<Void> configure(boolean autoCommit, IsolationLevel isolation) {
         return run(() -> manualCommit ? connection.setAutoCommit(autoCommit) : Mono.empty())
                 .then(run(() -> dirtyReads ? connection.setTransactionIsolationLevel(isolation) : Mono.empty()));
     }
 
-    /** A proxy may refuse these variables. The connection works all the same. */
+    /**
+     * Sets {@link #LOCK_WAITS} on MySQL. An error is ignored, because a proxy may refuse these variables and the
+     * connection works without them.
+     */
     private Mono<Void> limitLockWaits() {
         if (dialect != Dialect.MYSQL) {
             return Mono.empty();
@@ -143,18 +167,18 @@ final class R2dbcLink implements Link {
 
     @Override
     public Mono<Void> release() {
-        return threads.subscribe(briefly(restoreLockWaits.then(configure(false, IsolationLevel.READ_UNCOMMITTED)))
+        return threads.subscribe(withinGrace(restoreLockWaits.then(configure(false, IsolationLevel.READ_UNCOMMITTED)))
                 .then(run(connection::close)));
     }
 
     @Override
     public Mono<Void> abort() {
         return threads.subscribe(Mono.defer(() -> {
-            // A pool drops a connection that comes back closed. MySQL's driver closes only after its statement has
-            // ended,
-            // and until then the pool would hand the connection to the application.
+            // Close the physical connection before the pool's wrapper, because a pool drops a connection that comes
+            // back closed. MySQL's driver closes only after its statement has ended. If the wrapper went back earlier,
+            // the pool would hand the busy connection to the application.
             Connection physical = unwrap(connection);
-            return briefly(run(() -> cancelStatement(physical)))
+            return withinGrace(run(() -> cancelStatement(physical)))
                     .then(run(physical::close).onErrorComplete())
                     .then(physical.equals(connection) ? Mono.empty() : run(connection::close));
         }));
@@ -168,7 +192,10 @@ final class R2dbcLink implements Link {
                 : outer;
     }
 
-    /** PostgreSQL keeps the session of a statement that waits for a lock, even if the socket is closed. R2DBC has no call to cancel it. */
+    /**
+     * Cancels the running statement on PostgreSQL, which keeps the session of a statement that waits for a lock even
+     * after the socket is closed. R2DBC has no such operation, so the driver's own method is called by reflection.
+     */
     private static Publisher<?> cancelStatement(Connection physical) throws ReflectiveOperationException {
         for (Class<?> type : physical.getClass().getInterfaces()) {
             if (type.getName().equals("io.r2dbc.postgresql.api.PostgresqlConnection")) {
@@ -183,7 +210,7 @@ final class R2dbcLink implements Link {
                 .flatMap(publisher -> Flux.from(publisher).then()));
     }
 
-    private Mono<Void> briefly(Mono<Void> step) {
+    private Mono<Void> withinGrace(Mono<Void> step) {
         return step.timeout(KeptConnection.GRACE, threads.serial()).onErrorComplete();
     }
 }

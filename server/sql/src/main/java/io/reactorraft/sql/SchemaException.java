@@ -2,7 +2,10 @@ package io.reactorraft.sql;
 
 import org.jspecify.annotations.Nullable;
 
-/** The table, its key or a right to it is missing. The message ends with the {@link #statement()} that mends this. */
+/**
+ * Signals that the table, its primary key or a right to the table is missing. The message ends with the
+ * {@link #statement()} that mends the fault.
+ */
 public final class SchemaException extends DatabaseException {
 
     private static final long serialVersionUID = 1L;
@@ -14,7 +17,7 @@ public final class SchemaException extends DatabaseException {
         this.statement = statement;
     }
 
-    /** The SQL for an administrator to run. */
+    /** Returns the SQL that an administrator should run. */
     public String statement() {
         return statement;
     }

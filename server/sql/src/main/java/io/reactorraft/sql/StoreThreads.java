@@ -12,10 +12,19 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** The threads of one store. They inherit no transaction or routing key from a caller, and end by themselves when idle. Thread-safe. */
+/**
+ * The threads of one SQL store: a serial thread for the state and the timers of {@link KeptConnection}, and a pool for
+ * calls to the driver. A driver that hangs therefore blocks neither the caller nor the store's timeouts.
+ *
+ * <p>The threads inherit no thread-local values, so a caller's transaction or routing key cannot affect the store. They
+ * end by themselves when idle, and need no shutdown. This class is thread-safe.
+ */
 final class StoreThreads {
 
-    /** Threads that call the driver. More than one is busy only while the driver hangs. */
+    /**
+     * The maximum number of threads that call the driver. Many threads are busy only while the driver hangs, when each
+     * unanswered attempt to connect may hold a thread.
+     */
     static final int MAX_THREADS = 2 * KeptConnection.FREQUENT_ATTEMPTS;
 
     private static final int IDLE_SECONDS = 5;
@@ -31,17 +40,23 @@ final class StoreThreads {
         serial = Schedulers.fromExecutorService(executor);
     }
 
-    /** One thread, which never calls a driver. */
+    /** Returns the scheduler of the serial thread, which never calls a driver. */
     Scheduler serial() {
         return serial;
     }
 
-    /** Runs work that may block. Cancelling does not interrupt it, since an interrupt closes the file of an embedded database. */
+    /**
+     * Runs work that may block. Cancelling does not interrupt the work, because an interrupt closes the file of an
+     * embedded database.
+     */
     <T> Mono<T> call(Callable<T> work) {
         return subscribe(Mono.fromCallable(work));
     }
 
-    /** Subscribes on a thread that may block, and without the caller's context. The work goes on if the result is cancelled. */
+    /**
+     * Subscribes to the work on a thread that may block, and without the caller's Reactor context. The work goes on if
+     * the result is cancelled.
+     */
     <T> Mono<T> subscribe(Mono<T> work) {
         return Mono.defer(() -> {
             Sinks.One<T> result = Sinks.one();

@@ -10,13 +10,26 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** The statements of both stores. Thread-safe. */
+/**
+ * Implements the store's operations as SQL statements on the table {@code reactor_raft}, which has one row for each
+ * record. {@link JdbcGroupStore} and {@link R2dbcGroupStore} extend this class, and supply the way to connect.
+ *
+ * <p>A compare-and-set needs no explicit transaction. It is either an update with the expected version in its
+ * condition, or an insert that the primary key lets only one instance win.
+ *
+ * <p><b>Threads.</b> Any thread may call. {@link KeptConnection} runs the calls one at a time.
+ */
 abstract class Table implements SqlGroupStore {
 
-    /** How often a statement is sent again that was rolled back in favour of another, as strict isolation levels have it. */
+    /**
+     * How often a statement is retried after the database has rolled it back in favour of a concurrent transaction,
+     * which happens at strict isolation levels.
+     */
     static final int MAX_RETRIES = 5;
 
     private static final String KEY = "group_name = ? AND record_name = ?";
+
+    /** A query that returns no row, but fails if the table is missing or the user may not read it. */
     private static final String NO_ROWS =
             "SELECT group_name, record_name, version, content FROM reactor_raft WHERE 1 = 0";
 
@@ -48,7 +61,7 @@ abstract class Table implements SqlGroupStore {
 
     @Override
     public Mono<Boolean> replace(String group, String name, long expectedVersion, Versioned next) {
-        // MySQL without its strict mode would cut what is too long.
+        // Check the limits here, because MySQL without its strict mode would silently truncate a long value.
         if (group.length() > MAX_GROUP_LENGTH
                 || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_LENGTH
                 || next.value().remaining() > MAX_VALUE_BYTES) {
@@ -80,7 +93,10 @@ abstract class Table implements SqlGroupStore {
         });
     }
 
-    /** Without the key, two instances could both add the record, and each would begin a group. */
+    /**
+     * Fails if the table lacks its key. Without the key, two instances could both insert the group's record, and each
+     * instance would begin a group.
+     */
     private static Mono<Void> requireKey(Link link) {
         return Mono.justOrEmpty(link.dialect().keyQuery())
                 .flatMap(query -> link.query(query, List.of()))
@@ -130,7 +146,8 @@ abstract class Table implements SqlGroupStore {
 
     @Override
     public Mono<Void> createTable() {
-        // Even with IF NOT EXISTS, creating needs a right, and can lose a race.
+        // Query the table first, because even CREATE TABLE IF NOT EXISTS needs the right to create. That statement can
+        // also lose a race with another instance, so its failure counts only if the table is still missing.
         return call(link -> link.query(NO_ROWS, List.of())
                 .then()
                 .onErrorResume(
@@ -146,6 +163,7 @@ abstract class Table implements SqlGroupStore {
 
     @Override
     public Mono<Void> check() {
+        // Run each kind of statement on no rows, so that the database checks every right and nothing changes.
         return call(link -> namesOf(link, "")
                 .then(requireKey(link))
                 .then(link.update(link.dialect().insert("(group_name, record_name, version, content) " + NO_ROWS)))
@@ -183,7 +201,10 @@ abstract class Table implements SqlGroupStore {
         return error -> link.faultOf(error) == fault;
     }
 
-    /** A replica may lag, and a lease would then look expired. */
+    /**
+     * Returns the rows, or throws if they come from a read-only server. A replica may lag, and the lease of a living
+     * group would then look expired.
+     */
     private static List<Link.Row> requirePrimary(List<Link.Row> rows) {
         if (rows.get(0).get(0, String.class).isEmpty()) {
             throw Diagnosis.readOnly(null);

@@ -18,8 +18,16 @@ import org.springframework.core.env.Environment;
 import reactor.core.publisher.Mono;
 
 /**
- * The store in which the application's group meets. Every application with a node has this bean, so the property may differ from that of
- * ahead-of-time processing. The node depends on this bean, and this bean on the database: so the state can be saved at a shutdown.
+ * Manages the life cycle of the {@link GroupStore} in a Spring application. This bean creates the store from the
+ * application's database, has the table checked after the migrations, and closes the store. The node depends on this
+ * bean, and this bean depends on the database's bean. So Spring closes the database only after the node has saved its
+ * state at a shutdown.
+ *
+ * <p>Every application with a node has this bean, even without a database. Ahead-of-time processing fixes the set of
+ * beans, and {@code reactor-raft.discovery.database} may have a different value at run time.
+ *
+ * <p><b>Threads.</b> Spring calls this bean while it starts and closes the context. Any thread may call
+ * {@link #prepare}.
  */
 public final class ApplicationStore implements SmartInitializingSingleton, DisposableBean {
     public static final String BEAN = "raftApplicationStore";
@@ -29,8 +37,13 @@ public final class ApplicationStore implements SmartInitializingSingleton, Dispo
 
     private final ConfigurableListableBeanFactory beans;
     private final Environment environment;
+
+    /** The setup of the table. It is null before {@link #make}, and for a store that is not an SQL store. */
     private volatile @Nullable TableSetup table;
+
     private volatile @Nullable TestRecords testRecords;
+
+    /** Whether this bean has created the store, and so must close it. Spring closes a store that is a bean itself. */
     private volatile boolean ownsStore;
 
     public ApplicationStore(ConfigurableListableBeanFactory beans, Environment environment) {
@@ -38,7 +51,9 @@ public final class ApplicationStore implements SmartInitializingSingleton, Dispo
         this.environment = environment;
     }
 
-    /** Makes the store, which connects at its first call. Called once, while the node is made. */
+    /**
+     * Creates the store, which connects at its first call. {@code DiscoveredNode} calls this once, to build the node.
+     */
     public GroupStore make() {
         DatabaseProperties properties = beans.getBean(DatabaseProperties.class);
         String name = new DatabaseChoice(beans).beanName(properties.databaseBean());
@@ -73,9 +88,11 @@ public final class ApplicationStore implements SmartInitializingSingleton, Dispo
     }
 
     /**
-     * Has the table made and checked, unless that was done.
+     * Checks the table, and creates it if the properties allow that. Repeated calls share one attempt.
+     * {@code EarlyStart} calls this method if a bean needs the group before all beans exist.
      *
-     * @param isBeanMaker whether this thread may run the migrations first, and wait
+     * @param isBeanMaker whether the caller is the thread that creates the context's beans. Only that thread runs the
+     *     migrations first, waits for the check, and can fail the start. For other threads, a failure is logged
      */
     public void prepare(boolean isBeanMaker) {
         TableSetup setup = table;
@@ -87,17 +104,18 @@ public final class ApplicationStore implements SmartInitializingSingleton, Dispo
         }
     }
 
-    /** A training run has no database. With lazy beans, nothing has made the node and its store so far. */
+    /** Checks the table at the start. A training run, which exits after the refresh, is skipped: it has no database. */
     @Override
     public void afterSingletonsInstantiated() {
         if (Form.hasDatabase(environment)
                 && !"onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"))) {
+            // With lazy initialization, the node and its store do not exist until this bean is requested.
             beans.getBean(Runner.class);
             prepare(true);
         }
     }
 
-    /** The node has stopped. Spring closes a store that is a bean. */
+    /** Removes a test's records, and closes the store if this bean owns it. The node has already stopped. */
     @Override
     public void destroy() {
         TestRecords records = testRecords;

@@ -12,11 +12,19 @@ import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
-/** Finds the bean in which the group meets. It never guesses: instances that chose different databases would form two groups. */
+/**
+ * Chooses the bean that holds the group's records, for {@link ApplicationStore}. The bean that the property
+ * {@code database-bean} names comes first, then a {@link GroupStore}, and then a JDBC or R2DBC database. An ambiguous
+ * choice fails the start, because instances that guessed different databases would form two groups.
+ */
 record DatabaseChoice(ConfigurableListableBeanFactory beans) {
     private static final String R2DBC = "io.r2dbc.spi.ConnectionFactory";
 
-    /** The name of a {@link GroupStore}, a {@link DataSource} or a connection factory. */
+    /**
+     * Returns the name of a {@link GroupStore}, a {@link DataSource} or an R2DBC connection factory.
+     *
+     * @param named the value of the property {@code database-bean}, or null if the property is not set
+     */
     String beanName(@Nullable String named) {
         if (named != null && !named.isBlank()) {
             return checked(named.strip());
@@ -53,7 +61,7 @@ record DatabaseChoice(ConfigurableListableBeanFactory beans) {
         return name;
     }
 
-    /** The primary bean of the type if there is one, and otherwise all. */
+    /** Returns the name of the only or primary bean of this type, and otherwise the names of all beans of the type. */
     private Stream<String> candidates(Class<?> type) {
         try {
             return Stream.of(beans.resolveNamedBean(type).getBeanName());
@@ -72,6 +80,7 @@ record DatabaseChoice(ConfigurableListableBeanFactory beans) {
                 : Stream.of(DataSource.class);
     }
 
+    /** Returns whether this class of an optional library is on the class path. */
     static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, DatabaseChoice.class.getClassLoader());
     }

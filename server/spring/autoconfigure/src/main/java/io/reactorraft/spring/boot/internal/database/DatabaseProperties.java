@@ -21,7 +21,10 @@ public record DatabaseProperties(
     static final String BEAN = "reactor-raft.discovery.database-bean";
     static final String INITIALIZE = "reactor-raft.discovery.initialize-schema";
 
-    /** Spring Boot 4 has its own such type in a module that an application may lack. */
+    /**
+     * Says in which databases the starter creates the table. Spring Boot has such an enum too, but Spring Boot 4 keeps
+     * it in a module that an application may lack.
+     */
     public enum Initialization {
         /** In a database that runs inside the application. */
         EMBEDDED,

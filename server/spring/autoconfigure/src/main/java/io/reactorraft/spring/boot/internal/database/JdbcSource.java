@@ -17,11 +17,16 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
-/** Finds the way to the database behind a {@link DataSource}: past transactions and, where that is safe, past the pool. Opens nothing. */
+/**
+ * Creates the group's store from the application's {@link DataSource}, for {@link ApplicationStore}. The store keeps
+ * one connection, which must not join a transaction of the application and should not wait for an exhausted pool. So
+ * this class unwraps Spring's lazy and transaction-aware proxies, and bypasses a Hikari pool with
+ * {@link UnpooledHikari}. It refuses a data source that is {@link Unfit}, and opens no connection itself.
+ */
 final class JdbcSource {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcSource.class);
 
-    /** As Hikari, Tomcat, DBCP and Oracle's pool call it. */
+    /** The names of the property for the maximum pool size in Hikari, Tomcat, DBCP and Oracle's pool. */
     private static final List<String> POOL_SIZES = List.of("maximumPoolSize", "maxActive", "maxTotal", "maxPoolSize");
 
     private JdbcSource() {}
@@ -30,22 +35,27 @@ final class JdbcSource {
         return new JdbcGroupStore(of(name, bean));
     }
 
+    /** Returns the data source from which the store should connect. The bean's name is used only in messages. */
     static DataSource of(String name, DataSource bean) {
         if (!DatabaseChoice.isPresent("org.springframework.jdbc.datasource.DelegatingDataSource")) {
-            return kept(name, bean);
+            return checkedAsIs(name, bean);
         }
         DataSource source = SpringProxies.behind(name, bean);
         DataSource unpooled = hasHikari() ? UnpooledHikari.of(name, source) : null;
-        return unpooled == null ? kept(name, source) : unpooled;
+        return unpooled == null ? checkedAsIs(name, source) : unpooled;
     }
 
     private static boolean hasHikari() {
         return DatabaseChoice.isPresent("com.zaxxer.hikari.HikariDataSource");
     }
 
-    /** An unknown wrapper may set the user or the schema, so it is not passed by. */
-    private static DataSource kept(String name, DataSource source) {
-        Object inner = hasHikari() ? inside(source, HikariDataSource.class) : null;
+    /**
+     * Returns the data source unchanged, because an unknown wrapper may set the user or the schema and must not be
+     * bypassed. The store will then keep a pooled connection, so a pool of one is refused, and other pools get a
+     * warning.
+     */
+    private static DataSource checkedAsIs(String name, DataSource source) {
+        Object inner = hasHikari() ? unwrapped(source, HikariDataSource.class) : null;
         BeanWrapper pool = new BeanWrapperImpl(inner == null ? source : inner);
         if (POOL_SIZES.stream().anyMatch(size -> number(pool, size) == 1)) {
             throw Unfit.HAS_ONE_CONNECTION.refusalOf(name);
@@ -67,7 +77,7 @@ final class JdbcSource {
                 : 0;
     }
 
-    private static @Nullable Object inside(DataSource source, Class<?> type) {
+    private static @Nullable Object unwrapped(DataSource source, Class<?> type) {
         try {
             return source.isWrapperFor(type) ? source.unwrap(type) : null;
         } catch (SQLException | UnsupportedOperationException hidden) {
@@ -75,13 +85,13 @@ final class JdbcSource {
         }
     }
 
-    /** A class of its own, since an application may lack Spring JDBC. */
+    /** Unwraps Spring's proxies. This is a separate class, so that it is loaded only if Spring JDBC is present. */
     private static final class SpringProxies {
         static DataSource behind(String name, DataSource source) {
-            if (inside(source, AbstractRoutingDataSource.class) != null) {
+            if (unwrapped(source, AbstractRoutingDataSource.class) != null) {
                 throw Unfit.ROUTES.refusalOf(name);
             }
-            if (inside(source, SingleConnectionDataSource.class) != null) {
+            if (unwrapped(source, SingleConnectionDataSource.class) != null) {
                 throw Unfit.HAS_ONE_CONNECTION.refusalOf(name);
             }
             boolean isProxy = source instanceof LazyConnectionDataSourceProxy

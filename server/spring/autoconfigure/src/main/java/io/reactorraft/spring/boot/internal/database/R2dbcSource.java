@@ -13,15 +13,20 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.r2dbc.OptionsCapableConnectionFactory;
 import org.springframework.util.ClassUtils;
 
-/** Finds the way to the database behind a {@link ConnectionFactory}: past transactions and the pool. Opens nothing. */
+/**
+ * Creates the group's store from the application's {@link ConnectionFactory}, for {@link ApplicationStore}. The store
+ * keeps one connection, which must not join a transaction of the application and should not wait for an exhausted pool.
+ * So this class unwraps the pool and the known proxies. It refuses a factory that is {@link Unfit}, and opens no
+ * connection itself.
+ */
 final class R2dbcSource {
     private static final Logger LOG = LoggerFactory.getLogger(R2dbcSource.class);
     private static final String SPRING = "org.springframework.r2dbc.connection.";
     private static final String OPTIONS = "org.springframework.boot.r2dbc.OptionsCapableConnectionFactory";
     private static final String POOL = "io.r2dbc.pool.ConnectionPool";
 
-    /** Any other wrapper may set the user or the schema, so it is not passed by. */
-    private static final List<String> PASSED_BY = List.of(
+    /** The wrappers that are safe to bypass. Any other wrapper may set the user or the schema, and is kept. */
+    private static final List<String> BYPASSED_WRAPPERS = List.of(
             POOL,
             SPRING + "TransactionAwareConnectionFactoryProxy",
             OPTIONS,
@@ -29,17 +34,20 @@ final class R2dbcSource {
 
     private R2dbcSource() {}
 
+    /** Creates the store. The bean is passed as an object, so that the caller can be loaded without R2DBC. */
     static GroupStore store(String name, Object bean) {
         ConnectionFactory factory = (ConnectionFactory) bean;
         return new R2dbcGroupStore(of(name, factory), DatabaseChoice.isPresent(OPTIONS) ? Options.host(factory) : null);
     }
 
+    /** Returns the factory from which the store should connect. The bean's name is used only in messages. */
     static ConnectionFactory of(String name, ConnectionFactory bean) {
-        ConnectionFactory inner = inside(bean);
-        if (inner != null && PASSED_BY.stream().anyMatch(type -> is(bean, type))) {
+        ConnectionFactory inner = unwrapped(bean);
+        if (inner != null && BYPASSED_WRAPPERS.stream().anyMatch(type -> is(bean, type))) {
             return of(name, inner);
         }
-        for (ConnectionFactory layer = bean; layer != null; layer = inside(layer)) {
+        // This factory is used as it is, so every layer inside it must be suitable too.
+        for (ConnectionFactory layer = bean; layer != null; layer = unwrapped(layer)) {
             if (is(layer, SPRING + "lookup.AbstractRoutingConnectionFactory")) {
                 throw Unfit.ROUTES.refusalOf(name);
             }
@@ -57,7 +65,7 @@ final class R2dbcSource {
         return bean;
     }
 
-    private static @Nullable ConnectionFactory inside(ConnectionFactory factory) {
+    private static @Nullable ConnectionFactory unwrapped(ConnectionFactory factory) {
         return factory instanceof Wrapped<?> wrapper
                         && wrapper.unwrap() instanceof ConnectionFactory inner
                         && !inner.equals(factory)
@@ -71,9 +79,12 @@ final class R2dbcSource {
                         .isInstance(factory);
     }
 
-    /** A class of its own, since Spring Boot 4 has the options in a module that an application may lack. */
+    /**
+     * Reads Spring Boot's connection options. This is a separate class, because Spring Boot 4 keeps the options in a
+     * module that an application may lack.
+     */
     private static final class Options {
-        /** The first, if the URL names several. */
+        /** Returns the first host of the factory's URL, or null if the host is unknown. */
         static @Nullable String host(ConnectionFactory factory) {
             OptionsCapableConnectionFactory made = OptionsCapableConnectionFactory.unwrapFrom(factory);
             Object hosts = made == null ? null : made.getOptions().getValue(ConnectionFactoryOptions.HOST);
@@ -81,7 +92,7 @@ final class R2dbcSource {
         }
     }
 
-    /** A class of its own, since an application may lack the pool. */
+    /** Reads the size of a pool. This is a separate class, so that it is loaded only if r2dbc-pool is present. */
     private static final class Pools {
         static boolean hasOneConnection(ConnectionFactory pool) {
             return ((ConnectionPool) pool)

@@ -14,18 +14,28 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;
 
-/** Makes and checks the table. If the database gives no answer, the start goes on, and this tries again. Thread-safe. */
+/**
+ * Checks the store's table at the start, and creates the table if {@code initialize-schema} allows that.
+ * {@link ApplicationStore} runs the setup after the migrations.
+ *
+ * <p>A missing table, key or right needs an operator, so it fails the start with the SQL that mends it. An unreachable
+ * database may come back, so the start goes on, and the setup is retried in the background. This class is thread-safe.
+ */
 final class TableSetup {
-    /** The first connection of a process also loads the driver. */
+    /** The timeout of one attempt. It is generous, because the first connection of a process also loads the driver. */
     static final Duration MAX_ATTEMPT = Duration.ofSeconds(10);
 
+    /** The pause before each attempt in the background. */
     static final Duration PAUSE = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(TableSetup.class);
 
     private final SqlGroupStore store;
     private final DatabaseProperties.Initialization mode;
+
+    /** Whether the context belongs to a test, in which an embedded database needs no warning. */
     private final boolean isTest;
+
     private final String schemaAdvice;
     private final Sinks.Empty<Void> ended = Sinks.empty();
     private final Mono<Void> first;
@@ -36,17 +46,20 @@ final class TableSetup {
         this.isTest = isTest;
         this.schemaAdvice = schemaAdvice;
         this.first = Mono.defer(this::attempt)
-                .onErrorResume(TableSetup::mayPass, failed -> Mono.fromRunnable(() -> goOnAfter(failed)))
+                .onErrorResume(TableSetup::isTransient, failed -> Mono.fromRunnable(() -> retryInBackground(failed)))
                 .cache();
     }
 
-    /** Null for a store without a table. */
+    /** Returns the setup for an SQL store, or null for any other store. */
     static @Nullable TableSetup of(
             GroupStore store, DatabaseProperties.Initialization mode, boolean isTest, String schemaAdvice) {
         return store instanceof SqlGroupStore sql ? new TableSetup(sql, mode, isTest, schemaAdvice) : null;
     }
 
-    /** The first attempt, which all subscribers share. Fails only if the database has answered, and is not fit. */
+    /**
+     * Returns the first attempt, which all subscribers share. It fails only if the database has answered, and is
+     * unsupported or lacks the table, the key or a right.
+     */
     Mono<Void> firstAttempt() {
         return first;
     }
@@ -56,7 +69,7 @@ final class TableSetup {
                 .flatMap(isEmbedded -> {
                     boolean creates = mode == DatabaseProperties.Initialization.ALWAYS
                             || (isEmbedded && mode == DatabaseProperties.Initialization.EMBEDDED);
-                    // The check comes first: who may use the table need not have the right to create it.
+                    // Check first, because a user who may use the table may lack the right to create it.
                     return store.check()
                             .onErrorResume(
                                     missing -> creates && missing instanceof SchemaException,
@@ -70,16 +83,16 @@ final class TableSetup {
                         Mono.error(() -> new TimeoutException("no answer in " + MAX_ATTEMPT.toSeconds() + " s")));
     }
 
-    private void goOnAfter(Throwable failed) {
+    private void retryInBackground(Throwable failed) {
         LOG.warn("The table of the group cannot be checked, and the start goes on: {}", failed.getMessage());
         Mono.defer(this::attempt)
                 .delaySubscription(PAUSE)
-                .retryWhen(Retry.indefinitely().filter(TableSetup::mayPass))
+                .retryWhen(Retry.indefinitely().filter(TableSetup::isTransient))
                 .takeUntilOther(ended.asMono())
                 .subscribe(null, missing -> LOG.error("No group can begin. {}", missing.getMessage()));
     }
 
-    private static boolean mayPass(Throwable failed) {
+    private static boolean isTransient(Throwable failed) {
         return !(failed instanceof InvalidRaftPropertyException);
     }
 
@@ -113,7 +126,7 @@ final class TableSetup {
         }
     }
 
-    /** Ends the attempts. */
+    /** Stops the attempts in the background. */
     void end() {
         ended.tryEmitEmpty();
     }

@@ -3,7 +3,10 @@ package io.reactorraft.spring.boot.internal.database;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.internal.form.Form;
 
-/** Why the group cannot meet in a bean. */
+/**
+ * The reasons why a data source or a connection factory cannot serve as the group's store. The checks for JDBC and
+ * R2DBC share these reasons, so that both fail the start with the same message and advice.
+ */
 enum Unfit {
     ROUTES("routes between databases, so the instances might not read the same record"),
     READS_ONLY("is read-only"),

@@ -20,8 +20,10 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Opens connections with the settings of a Hikari pool, but outside of it. The pool may be exhausted, pauses for seconds after an outage,
- * and takes a kept connection for a leak. Thread-safe.
+ * A data source that opens connections with the settings of a Hikari pool, but outside the pool. {@link JdbcSource}
+ * gives it to the group's store, which must reconnect quickly to keep the lease. The pool itself may be exhausted,
+ * pauses for seconds after an outage, and would report the store's long-lived connection as a leak. This class is
+ * thread-safe.
  */
 final class UnpooledHikari extends AbstractDataSource {
     private final HikariDataSource pool;
@@ -32,7 +34,10 @@ final class UnpooledHikari extends AbstractDataSource {
         this.driver = driver;
     }
 
-    /** Null if the source is no such pool, or its settings do not say all about its connections. */
+    /**
+     * Returns a data source that bypasses the pool. Returns null if the source is not a Hikari pool, or if the pool's
+     * settings are not enough to open an equivalent connection. A read-only pool is refused.
+     */
     static @Nullable DataSource of(String name, DataSource source) {
         if (!(source instanceof HikariDataSource pool)) {
             return null;
@@ -44,7 +49,10 @@ final class UnpooledHikari extends AbstractDataSource {
         return driver == null ? null : new UnpooledHikari(pool, driver);
     }
 
-    /** Later versions of Hikari have two more sources of credentials. */
+    /**
+     * Returns whether custom code takes part in connecting, which a bypass would skip. Only later versions of Hikari
+     * have {@code getCredentials} and a credentials provider, so both are looked up by name.
+     */
     private static boolean connectsInItsOwnWay(HikariDataSource pool) {
         BeanWrapper settings = new BeanWrapperImpl(pool);
         return overrides(pool, "getConnection")
@@ -78,7 +86,7 @@ final class UnpooledHikari extends AbstractDataSource {
                 : null;
     }
 
-    /** Asks for the credentials each time, since they may be rotated. */
+    /** Opens a connection. The credentials are read from the pool each time, because they may have been rotated. */
     @Override
     public Connection getConnection() throws SQLException {
         limitLogin();
@@ -91,18 +99,21 @@ final class UnpooledHikari extends AbstractDataSource {
         return prepared(driver.getConnection(user, password));
     }
 
-    /** The pool does the same when it starts, which may be never. Without a limit, a silent server keeps a thread for each attempt. */
+    /**
+     * Sets the driver's login timeout if there is none. The pool does the same when it starts, but the pool may never
+     * start. Without a timeout, each attempt to connect to a silent server would block a thread.
+     */
     private void limitLogin() throws SQLException {
         try {
             if (driver.getLoginTimeout() == 0) {
                 driver.setLoginTimeout((int) Math.max(1, pool.getConnectionTimeout() / 1_000));
             }
         } catch (SQLFeatureNotSupportedException | UnsupportedOperationException noSuchSetting) {
-            // The store bounds its threads all the same.
+            // The driver has no login timeout. The store still limits the number of its threads.
         }
     }
 
-    /** These settings decide in which schema the table is. */
+    /** Applies the pool's catalog, schema and initial SQL, which decide where the connection finds the table. */
     private Connection prepared(Connection connection) throws SQLException {
         try {
             if (StringUtils.hasText(pool.getCatalog())) {
