@@ -56,6 +56,11 @@ record Released(String name, String commit) {
         return isAtLeast("0.4");
     }
 
+    /** Whether the release has the coordination, but knows only version 1 of its rules. */
+    boolean hasFirstRulesOfLocks() {
+        return hasLocks() && !isAtLeast("0.4");
+    }
+
     boolean hasDiscovery() {
         return isAtLeast("0.4");
     }

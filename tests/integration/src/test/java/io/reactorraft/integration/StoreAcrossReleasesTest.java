@@ -74,6 +74,11 @@ class StoreAcrossReleasesTest {
                     released,
                     (node, log) -> node.snapshot().then(node.propose(put("d"))).block(SOON));
             members.start(ID, released.server());
+            if (released.hasFirstRulesOfLocks()) {
+                // The only member has run this build, so the group follows version 2 of the rules for good.
+                members.await("a halt at the newer rules", () -> members.process(ID).everything().contains("follows version 2 of its rules"));
+                return;
+            }
             members.awaitReady(ID);
             assertThat(members.get(ID, "/v1/kv").path("entries").findValuesAsText("key"))
                     .containsExactly("a", "b", "c", "d");
