@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ExitCodeTest {
 
-    private static final Path PAGE = Path.of("../docs/operating/troubleshooting.md");
+    private static final Path PAGE = Path.of("../docs/operating/messages.md");
 
     @Test
     void thePageHasEveryCode() throws IOException {
