@@ -1,8 +1,9 @@
 package io.reactorraft;
 
 /**
- * The build fills these values in. They are code, because a file in the jar would have to be read on the thread of whoever asks first. They
- * are methods, because the compiler copies constants into their callers, where an incremental build leaves old values behind.
+ * Constants that the build fills in. They are code, because a file in the jar would have to be read on the thread of
+ * whoever asks first. They are methods, because the compiler copies constants into their callers, where an incremental
+ * build leaves old values behind.
  */
 final class BuildFacts {
     private BuildFacts() {}

@@ -7,7 +7,7 @@ package io.reactorraft;
  */
 public record Alarm(Kind kind, String message) {
 
-    /** What is wrong. */
+    /** The kind of problem that an alarm reports. */
     public enum Kind {
         /**
          * No append was completed for an election timeout. The node does not lead until the disk answers. After a stop: the log that the

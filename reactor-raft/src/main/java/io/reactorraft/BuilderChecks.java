@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link RaftNodeBuilder} refuses, each with an {@link IllegalArgumentException} that says what to do. */
+/**
+ * Validates the settings of a {@link RaftNodeBuilder}. Each refusal is an {@link IllegalArgumentException} that says
+ * what to do.
+ */
 final class BuilderChecks {
 
     private BuilderChecks() {}

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public interface Claimant {
 
     /**
-     * What the next group must know.
+     * The part of the state that the next group must know.
      *
      * @param byName small values, which nobody changes afterwards
      * @param highestToken of the fencing tokens so far. A state machine gives out fewer than a million a second

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import reactor.core.publisher.Mono;
 
-/** Another discovery's list, with a readiness of its own. */
+/** Wraps another discovery, and gives it other readiness settings. */
 record ConfiguredDiscovery(Discovery list, ReadinessConfig readiness) implements Discovery {
 
     @Override

@@ -1,6 +1,6 @@
 package io.reactorraft;
 
-/** How fresh a read must be. */
+/** The consistency level of a read, which says how fresh the result must be. */
 public enum Consistency {
     /** Reflects everything that was acknowledged before the read began. A quorum confirms that (thesis §6.4). */
     LINEARIZABLE,

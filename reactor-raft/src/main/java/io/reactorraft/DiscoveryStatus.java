@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an instance has come in finding its group.
+ * The progress of an instance in finding its group.
  *
  * @param id of the present membership
  * @param address where other instances reach this one; null until the list has named an address of this machine

@@ -1,6 +1,6 @@
 package io.reactorraft;
 
-/** How a node ended in order. */
+/** The reason why a node ended without a failure. */
 public enum Ending {
     /** It was asked to stop. */
     STOPPED,

@@ -26,7 +26,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
-/** The host behind the API. It owns the transport and the stores, and gives them to the builder of each node. */
+/**
+ * The implementation of {@code RaftHost}. It owns the transport and the stores, and gives them to the builder of each
+ * node.
+ */
 final class LocalHost implements RaftHost {
     private final Settings settings;
     private final Transport transport;

@@ -1,6 +1,6 @@
 package io.reactorraft;
 
-/** Why a change of the members was refused, by what can be done about it. */
+/** The reasons for refusing a membership change, grouped by what the caller can do about them. */
 public enum MembershipRefusal {
     /** Too few of the voters that would be left can be reached: bring members back first, or add some. */
     QUORUM_AT_RISK,

@@ -5,7 +5,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node knows of a member, which may be itself.
+ * The status of one member, as this node sees it. The member may be this node itself.
  *
  * @param active whether the leader heard from it within an election timeout; only a leader knows
  * @param progress how far its log is known to match; null if this node does not lead

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * How a node behaves: times as {@link Duration}, sizes with their unit in the name. Immutable; each wither answers a
- * changed copy and refuses, at once, what makes no sense.
+ * The timeouts and limits of a node. Times are {@link Duration}s, and sizes have their unit in the name. The class is
+ * immutable: each {@code with} method returns a changed copy, and rejects an invalid value at once.
  */
 public final class RaftConfig {
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a request failed. Each kind tells the caller what to do next.
+ * The failure of a request. Each kind tells the caller what to do next.
  *
  * <p>{@link NotLeader}, {@link Overloaded}, {@link Rejected} and {@link Stopped} mean that nothing was appended and
  * nothing will be. Only {@link OutcomeUnknown} means that a proposal may still be applied.

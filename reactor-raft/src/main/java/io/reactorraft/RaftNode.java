@@ -17,7 +17,17 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A member of a Raft group, in this process.
+ * A member of a Raft group, in this process. This example starts one of three members, and prints each change of the
+ * leadership:
+ *
+ * <pre>{@code
+ * RaftNode<Void, Void> node = RaftNode.builder("n1")
+ *         .dataDir(Path.of("data", "n1"))
+ *         .members("n1=localhost:7001", "n2=localhost:7002", "n3=localhost:7003")
+ *         .build();
+ * node.leadership().subscribe(System.out::println);
+ * node.start().then(node.closed()).block();
+ * }</pre>
  *
  * <p><b>Unless a method says otherwise:</b>
  * <ul>

@@ -4,8 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When an instance that lacks the state of a group is {@linkplain DiscoveryStatus#readyToServe() ready}. A rollout then goes on, and may
- * stop the last instance that has the state.
+ * The settings that decide when an instance without the state of a group is
+ * {@linkplain DiscoveryStatus#readyToServe() ready}. A rollout then goes on, and may stop the last instance that has
+ * the state.
  *
  * @param early whether it is ready after 5 s if each listed address knows no leader or refuses the connection. The first rollout of an
  *     application needs that. A changed port, a firewall that rejects, and an old list look the same

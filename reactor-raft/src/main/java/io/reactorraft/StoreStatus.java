@@ -5,7 +5,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a group stands with its {@linkplain Discovery#inStore store}. A follower knows what its leader has said.
+ * The status of a group's lease and saved state in its {@linkplain Discovery#inStore store}. A follower knows what its
+ * leader has said.
  *
  * @param hasLease whether the group of this instance may serve
  * @param savedAt when the saved state was captured; null: there is none, or this instance does not know of it

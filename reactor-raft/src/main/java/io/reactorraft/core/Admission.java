@@ -6,8 +6,8 @@ import io.reactorraft.proto.Message;
 import java.util.List;
 
 /**
- * What may come in. Peers run other versions, or other programs, or mean harm: nothing they send may break this node, so
- * all that the rest of the core relies on is checked here, once.
+ * Validates incoming messages. A peer may run another version or another program, or may be hostile, and no message may
+ * break this node. So everything that the rest of the core relies on is checked here, once.
  *
  * <p>Who sent a message cannot be checked here: that {@code from} is true is the transport's promise.
  */

@@ -3,7 +3,7 @@ package io.reactorraft.core;
 import java.util.ArrayDeque;
 
 /**
- * What the applier was given, and what it has done.
+ * Tracks which committed entries were handed to the applier, and which of them it has applied.
  *
  * <p>Invariant: {@code applied <= handedOut <= commit}. What was handed out and is not applied yet is bounded in bytes;
  * the batch that crosses the limit is the last one until the applier reports.

@@ -1,7 +1,8 @@
 package io.reactorraft.core;
 
 /**
- * Something that can never be true is true: a fault in this program, or a log that does not keep its contract.
+ * Signals that an invariant of the core is violated. The cause is a bug in this program, or a log that breaks its
+ * contract.
  *
  * <p>No message from a peer causes it. A node that meets it must stop, because going on could break what it has already
  * promised; its disk is whole and it may be started again. The message names the invariant and the numbers that break it.

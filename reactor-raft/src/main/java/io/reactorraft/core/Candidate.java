@@ -15,7 +15,7 @@ final class Candidate implements RoleState {
     /** A candidate that has asked to go on alone waits for so many further timeouts. The answer counts only in its present term. */
     static final int TIMEOUTS_FOR_A_TIE = 3;
 
-    /** What a candidate asks for. */
+    /** The kind of election in which a candidate asks for votes. */
     enum Round {
         /** Whether it would get votes in the next term. The question changes nobody's term or vote (thesis §9.6). */
         PRE_VOTE,
@@ -54,7 +54,7 @@ final class Candidate implements RoleState {
         return isFit ? new Candidate(context, round, role) : role;
     }
 
-    /** The timer of a node that is not eligible stays expired, so the node stands as soon as it is eligible. */
+    /** The timer of a node that is not eligible stays expired, so the node campaigns as soon as it is eligible. */
     static RoleState afterTimeoutOf(RoleState role, RoleContext context) {
         if (isEligible(context)) {
             role.timer().restart();
@@ -140,9 +140,11 @@ final class Candidate implements RoleState {
     }
 
     /**
-     * Whether the vote comes from a member that has committed an entry which this candidate lacks. Such a vote does not count. While disks
-     * forget nothing, this candidate could not win anyway, and the vote proves nothing: it may be the vote of figure 8. The answer names
-     * the end of the log that it is about, since this log may have changed.
+     * Returns whether the voter has committed an entry that this candidate lacks. Such a vote is ignored.
+     *
+     * <p>This candidate could win only after a disk has lost data. But the vote alone does not prove such a loss, since
+     * it also occurs in the case of the paper's figure 8. The answer names the last entry that the voter has judged,
+     * because this node's log may have changed since the request.
      */
     private boolean isOfAnotherHistory(Message answer) {
         context.histories().compare(answer);

@@ -1,6 +1,6 @@
 package io.reactorraft.core;
 
-/** Why a change does not fit a configuration. Every member ignores such a change in the same way. */
+/** The reason why a change does not fit a configuration. Every member ignores such a change in the same way. */
 public enum ChangeObjection {
     /** The change names a transition or a step that this release does not know. */
     UNKNOWN_KIND,

@@ -7,8 +7,8 @@ import io.reactorraft.proto.ConfState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arithmetic of configurations (§6) without a node: for whoever must know, at an index of its own, what the changes up
- * to there have made of the group. A {@link RawNode} that applies the same changes comes to the same.
+ * Applies configuration changes (§6) without a node, for callers that need the group's configuration at a given index.
+ * A {@link RawNode} that applies the same changes comes to the same.
  */
 public final class ConfStates {
 

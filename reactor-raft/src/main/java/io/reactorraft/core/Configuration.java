@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who belongs to the group, and in which seat (§6, thesis chapter 4). Immutable.
+ * The members of the group, each with its {@link Seat} (§6, thesis chapter 4). Immutable.
  *
  * <p>Members of every release must derive the same configuration from a committed change, or all ignore the change.
  *

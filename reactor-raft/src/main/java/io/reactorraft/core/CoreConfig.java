@@ -3,7 +3,10 @@ package io.reactorraft.core;
 import io.reactorraft.proto.TermStart;
 import java.util.List;
 
-/** How a core behaves: times in ticks, sizes in bytes of entry data, made by {@link #builder}. Immutable. */
+/**
+ * The settings of a core, made by {@link #builder}. Times are in ticks, and sizes are in bytes of entry data.
+ * Immutable.
+ */
 public final class CoreConfig implements Cloneable {
 
     /** {@link Builder#maxAppendBytes} and the like: no limit. */

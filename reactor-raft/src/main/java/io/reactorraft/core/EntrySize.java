@@ -3,7 +3,7 @@ package io.reactorraft.core;
 import io.reactorraft.proto.Entry;
 import java.util.List;
 
-/** What an entry counts for where a limit is in bytes. */
+/** Measures the size of an entry for limits that are in bytes. */
 interface EntrySize {
 
     /** As it stands on the wire and on disk; the generated class computes it once and remembers it. */

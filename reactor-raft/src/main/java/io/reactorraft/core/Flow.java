@@ -4,7 +4,8 @@ import io.reactorraft.core.Status.ProgressState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a leader sends to one follower. Each state holds only its own data, and answers an event with its successor.
+ * The state of the replication from a leader to one follower. Each state holds only its own data, and returns the next
+ * state for an event.
  *
  * <pre>
  *   Searching ── acceptance ──▶ Streaming ── refusal, or lost connection ──▶ Searching

@@ -4,7 +4,7 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 import io.reactorraft.proto.SnapshotMetadata;
 
-/** What a follower does with what its leader sends: entries, heartbeats, snapshots (§5.3, §7). */
+/** Handles the entries, heartbeats and snapshots that a follower receives from its leader (§5.3, §7). */
 final class Following {
 
     private final NodeState node;

@@ -1,8 +1,8 @@
 package io.reactorraft.core;
 
 /**
- * What a leader's lease rests on (thesis §6.4.1): rounds of heartbeats, numbered from 1 in each term. The core has no
- * clock; who has one keeps the lease.
+ * The rounds of heartbeats on which a leader's lease is based (thesis §6.4.1), numbered from 1 in each term. The core
+ * has no clock, so its caller keeps the lease.
  *
  * <p>Note the monotonic time for each new {@code begun} <em>before</em> the messages of that round leave. Every member of
  * a quorum has heard this leader after the beginning of round {@code confirmed}, and has promised that no newer leader

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the core may see of the durable log: only what is in memory, so that the loop never waits for a disk.
+ * The core's view of the durable log. It shows only data that is in memory, so that the loop never waits for a disk.
  *
  * <p>The view shows exactly the entries that the log has reported durable. It is called on the loop's thread while the
  * log's own thread appends, so implementations must be safe for one reader beside one writer.

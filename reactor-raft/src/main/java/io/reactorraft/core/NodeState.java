@@ -4,7 +4,7 @@ import io.reactorraft.proto.HardState;
 import io.reactorraft.quorum.Quorum;
 import java.util.List;
 
-/** What a node knows of itself and its group in every role: the term, its vote in that term, and the configuration (figure 2). */
+/** The state that a node keeps in every role: the term, its vote in that term, and the configuration (figure 2). */
 final class NodeState {
 
     /** The id that stands for no vote, no leader or no successor. */
@@ -23,7 +23,7 @@ final class NodeState {
     private boolean wasSoleVoter;
     private Tie tie = Tie.NONE;
 
-    /** How far this node has come in breaking a tie, in this term and with these voters. See {@link TieBreak}. */
+    /** The progress of this node in breaking a tie, in this term and with these voters. See {@link TieBreak}. */
     private enum Tie {
         NONE,
         ASKED,

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Compares what members have committed, and keeps who has another history. Such a member counts for nothing: it follows no leader that
- * lacks what it has committed, and no leader or candidate counts on it.
+ * Compares the entries that members have committed, and records which members have another history. Such a member
+ * counts for nothing: it follows no leader that lacks what it has committed, and no leader or candidate counts on it.
  */
 final class OtherHistories {
 

@@ -9,7 +9,7 @@ package io.reactorraft.core;
  */
 public record OtherHistory(String peerId, long index, Side leader) {
 
-    /** Who of the two leads, and so keeps its history. */
+    /** Names the one of the two members that leads, and therefore keeps its history. */
     public enum Side {
         THIS_NODE,
         PEER,

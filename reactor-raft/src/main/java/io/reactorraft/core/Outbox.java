@@ -5,7 +5,10 @@ import io.reactorraft.proto.MessageType;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a node has to say until the next {@link Ready}. It stays valid when the node changes its role. */
+/**
+ * Collects a node's outgoing messages and confirmed reads until the next {@link Ready}. It stays valid when the node
+ * changes its role.
+ */
 final class Outbox {
     private final String groupId;
     private final NodeState node;

@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader knows of one member: how far their logs are confirmed to match, and the {@link Flow} of entries to it (§5.3).
+ * A leader's record of the replication to one member: how far their logs are confirmed to match, and the {@link Flow}
+ * of entries to it (§5.3).
  *
  * <p>Invariants: {@code 0 <= match < next}, and {@code match} never goes back.
  */

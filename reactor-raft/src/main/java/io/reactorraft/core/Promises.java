@@ -3,9 +3,10 @@ package io.reactorraft.core;
 import io.reactorraft.proto.Message;
 
 /**
- * What leases rest on (thesis §6.4.1). A member that answers a round of heartbeats promises that no later leader commits anything with
- * its vote for a while. It votes all the same, and says what is left of its promise. The winner holds back its first commit for so long.
- * Its voters have a member in common with the quorum of every lease, so all earlier leases are over by then.
+ * Tracks the promises on which leases are based (thesis §6.4.1). A member that answers a round of heartbeats promises
+ * that no later leader commits anything with its vote for a while. It votes all the same, and says what is left of its
+ * promise. The winner holds back its first commit for so long. Its voters have a member in common with the quorum of
+ * every lease, so all earlier leases are over by then.
  *
  * <p>Promises are too short to be counted in ticks. Their time passes by {@link #pass}.
  */
@@ -20,7 +21,7 @@ final class Promises {
     private final long electionTimeoutNanos;
 
     private boolean keepsLeases;
-    private boolean isHeir;
+    private boolean isSuccessor;
     private boolean isInDoubt;
     private long ownNanos;
     private long votersNanos;
@@ -88,9 +89,12 @@ final class Promises {
         isInDoubt = false;
     }
 
-    /** This node stands for election. An heir waits for nothing: its leader has ended its own lease, and has waited for all earlier ones. */
-    void campaign(boolean asHeir) {
-        isHeir = asHeir;
+    /**
+     * Notes that this node campaigns. The successor in a handover waits for no promise: its leader has ended its own
+     * lease, and has waited for all earlier leases.
+     */
+    void campaign(boolean asSuccessor) {
+        isSuccessor = asSuccessor;
     }
 
     /** A member has voted for this node. */
@@ -100,6 +104,6 @@ final class Promises {
 
     /** How long this node, if it leads, may neither commit nor hand over. */
     long awaitedNanos() {
-        return isHeir ? 0 : Math.max(ownNanos, votersNanos);
+        return isSuccessor ? 0 : Math.max(ownNanos, votersNanos);
     }
 }

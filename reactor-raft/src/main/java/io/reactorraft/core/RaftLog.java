@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log as one: the durable part behind a {@link LogView}, and the {@link PendingLog} on top of it.
+ * The whole log as the core sees it: the durable part behind a {@link LogView}, and the {@link PendingLog} on top of
+ * it.
  *
  * <p>Invariant: {@code applied <= handed out <= commit <= lastIndex()}, and commit never goes back.
  */

@@ -1,6 +1,6 @@
 package io.reactorraft.core;
 
-/** What a node is to its group in its current term (§5.1), with the pre-candidate of the thesis, §9.6. */
+/** The role of a node in its current term (§5.1), including the pre-candidate of the thesis, §9.6. */
 public enum RaftRole {
     /** Answers leaders and candidates. */
     FOLLOWER,

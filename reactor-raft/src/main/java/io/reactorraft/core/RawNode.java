@@ -15,8 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The door of the core: everything that happens to a node enters here, and everything it wants leaves as a {@link
- * Ready}.
+ * The entry point of the core. Every event of a node enters here, and all resulting work leaves as a {@link Ready}.
  *
  * <p><b>Thread rule.</b> One thread at a time; the caller owns it. Nothing here blocks.
  *
@@ -377,8 +376,8 @@ public final class RawNode {
     }
 
     /**
-     * Ticks until it stands for election unless it hears of a leader; of a leader, until it looks whether it still reaches a
-     * quorum.
+     * Returns the ticks until this node campaigns, unless it hears from a leader. On a leader, returns the ticks until
+     * it checks that it still reaches a quorum.
      */
     public int electionTicksLeft() {
         return core.role().timer().left();

@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One batch of what the core wants done. Its parts do not wait for one another, and the next batch may be taken at once: a message that has to
- * wait for the disk is not among the {@code messages}, but is released by the {@code write}.
+ * One batch of work that the core hands to the runtime. Its parts do not wait for one another, and the next batch may
+ * be taken at once: a message that has to wait for the disk is not among the {@code messages}, but is released by the
+ * {@code write}.
  *
  * @param softState the leader and the role, if either has changed
  * @param messages to send to peers now, in order

@@ -4,7 +4,7 @@ import io.reactorraft.proto.Entry;
 import java.util.List;
 import java.util.Objects;
 
-/** Puts all that a core has come to want into one {@link Ready}. */
+/** Collects the core's pending work into one {@link Ready}. */
 final class ReadyBuilder {
 
     /** Committed entries that are not in memory go to the applier in ranges of at most so many. */

@@ -3,7 +3,8 @@ package io.reactorraft.core;
 import java.util.SplittableRandom;
 
 /**
- * All that outlives a role. A {@link RoleState} works on these parts, and keeps everything else to itself.
+ * The parts of the core that stay when the node changes its role. A {@link RoleState} works on these parts, and keeps
+ * everything else to itself.
  *
  * @param timeouts the source of election timeouts
  * @param marks the source of the marks of leaderships, see {@link TermStarts}

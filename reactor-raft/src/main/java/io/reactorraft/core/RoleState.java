@@ -3,8 +3,8 @@ package io.reactorraft.core;
 import io.reactorraft.proto.Message;
 
 /**
- * What a node is in its term (§5.1). A role holds only the data that it needs, and is replaced whole. So nothing that one role has learnt can
- * leak into the next role.
+ * The state and behaviour of a node in one role: follower, candidate or leader (§5.1). A role holds only the data that
+ * it needs, and is replaced whole. So nothing that one role has learnt can leak into the next role.
  */
 sealed interface RoleState permits Follower, Candidate, Leader {
 

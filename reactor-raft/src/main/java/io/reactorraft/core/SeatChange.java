@@ -23,7 +23,7 @@ record SeatChange(Way way, List<ConfChangeSingle> steps) {
     static final Entry END_OF_JOINT_PHASE =
             Entry.newBuilder().setType(EntryType.ENTRY_CONF_CHANGE_V2).build();
 
-    /** How a change takes effect. */
+    /** The way in which a change takes effect: directly, or through joint consensus. */
     enum Way {
         /** At once. With at most one voter changed, every old majority overlaps every new majority (thesis §4.1). */
         DIRECT,

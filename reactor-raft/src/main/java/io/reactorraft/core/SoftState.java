@@ -1,7 +1,7 @@
 package io.reactorraft.core;
 
 /**
- * What is worth telling but need not survive a restart.
+ * The leader and the role of a node, which are reported but need not survive a restart.
  *
  * @param leaderId whom this node believes to lead its term; empty: nobody
  */

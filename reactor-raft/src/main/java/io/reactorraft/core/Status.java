@@ -5,7 +5,7 @@ import io.reactorraft.proto.HardState;
 import java.util.Map;
 
 /**
- * A core at one moment, for people and tests.
+ * The state of a core at one moment, for diagnostics and tests.
  *
  * @param progress by id, in id order; empty unless this node leads
  * @param transferee whom leadership is being handed to; empty: nobody
@@ -19,7 +19,7 @@ public record Status(
         Map<String, PeerProgress> progress,
         String transferee) {
 
-    /** How a leader sends to a follower. */
+    /** The state of the replication from a leader to one follower. */
     public enum ProgressState {
         /** One message at a time, to find out where the logs meet. */
         PROBE,

@@ -1,6 +1,9 @@
 package io.reactorraft.core;
 
-/** What became of a message handed to the core. Only proposals and reads are dropped so that their sender must hear of it. */
+/**
+ * The result of handing a message to the core. A sender has to be told of a dropped message only if it was a proposal
+ * or a read.
+ */
 public enum StepOutcome {
     /** The message was taken, even if only to be ignored as stale. */
     TAKEN,

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the latest terms of a log begin, and the random mark of each leadership.
+ * Records the first index of each of a log's latest terms, and the random mark of each leadership.
  *
  * <p>"Log Matching" (figure 3) rests on disks that forget nothing. Once disks were put back from copies of different moments, a term
  * may have had two leaders, and two histories agree in index and term. Their marks differ. They also tell what was compacted: a

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class TieBreak {
 
     /**
-     * What a voter wants the record to say: that only this voter is whole.
+     * A voter's request to have the group's record name it as the only voter that has every committed entry.
      *
      * @param term for the record
      * @param index for the record; the voters were the same two at this committed entry

@@ -3,7 +3,10 @@ package io.reactorraft.core;
 import io.reactorraft.proto.Message;
 import io.reactorraft.proto.MessageType;
 
-/** How a node answers candidates, in any role and any seat. A learner votes too, since it may have been promoted without knowing it yet. */
+/**
+ * Answers requests for votes and pre-votes, whatever the node's role and seat are. A learner votes too, since it may
+ * have been promoted without knowing it yet.
+ */
 final class Voting {
     private final CoreConfig config;
     private final NodeState node;

@@ -6,7 +6,7 @@ import java.util.Map;
 /** The answers to one request for votes. The first answer of a voter stands. */
 public final class Tally {
 
-    /** What the answers so far mean. */
+    /** The result of the election according to the answers so far. */
     public enum Verdict {
         /** The voters who have not answered can still decide it. */
         OPEN,

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What became of the commands in the log. The log itself does not say so: a command may have been rejected, skipped or repeated, and its time
- * and version depend on earlier entries. With this record, a command can be read from the log again as {@code apply} got it.
+ * Records which commands in the log took effect, and how. The log itself does not say so: a command may have been
+ * rejected, skipped or repeated, and its time and version depend on earlier entries. With this record, a command can be
+ * read from the log again as {@code apply} got it.
  *
  * <p>All replicas record the same, but each forgets what its own log has lost. A snapshot that replaces the state brings a new object.
  *

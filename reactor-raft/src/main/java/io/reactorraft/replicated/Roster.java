@@ -56,7 +56,7 @@ public record Roster(
             new Roster(ConfState.getDefaultInstance(), Map.of(), Map.of(), Set.of(), null, Beginnings.NONE);
 
     /**
-     * How the group began anew.
+     * The group's generation, and the members that were left behind when the group began anew.
      *
      * @param generation how often one member alone went on with it
      * @param leftBehind who did not go on then, until added again

@@ -17,8 +17,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the runtime itself keeps by applying entries: the time of the log, settings, sessions, and which entries are passed over. It is
- * a function of the log and so equal on all replicas. {@link #capture} and {@link #restore} take it through snapshots.
+ * The replicated state of the runtime itself: the time of the log, settings, sessions, and which entries are passed
+ * over. It is a function of the log and so equal on all replicas. {@link #capture} and {@link #restore} take it through
+ * snapshots.
  *
  * <p><b>Threads.</b> Apply thread only.
  */

@@ -38,7 +38,7 @@ public final class SessionTable {
         final ArrayDeque<SessionOutcome> outcomes = new ArrayDeque<>();
     }
 
-    /** What is known of a command before it is applied. */
+    /** The status of a command in its session before the command is applied. */
     public enum Standing {
         /** It has to be applied. */
         FRESH,

@@ -11,7 +11,7 @@ public final class DialRefusedException extends RuntimeException {
 
     private final Kind kind;
 
-    /** What was refused. */
+    /** The kind of refusal. */
     public enum Kind {
         /** The host has answered that nobody listens at the port. */
         CONNECTION,

@@ -232,7 +232,7 @@ public interface LogStore {
     Mono<Void> close();
 
     /**
-     * Whose directory it is.
+     * The identity of the member that owns the directory.
      *
      * @param dataId 16 random bytes made with the directory: an emptied disk is another member
      */

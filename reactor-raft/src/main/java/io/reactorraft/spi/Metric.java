@@ -1,6 +1,6 @@
 package io.reactorraft.spi;
 
-/** What is measured. {@link Kind} says how a value is to be read. */
+/** The metrics that a node records. {@link Kind} says how a value is to be read. */
 public enum Metric {
     /** Proposals that were applied. */
     PROPOSALS_APPLIED(Kind.COUNTER),

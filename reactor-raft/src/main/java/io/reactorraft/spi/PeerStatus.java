@@ -6,7 +6,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transport knows of a peer, at the moment it is asked. Times are of this node's wall clock, for people alone.
+ * The status of a peer, as the transport sees it at the moment of the call. Times are by this node's wall clock, and
+ * are only for display.
  *
  * @param reachable whether a connection to it stands
  * @param since when it became reachable, or unreachable

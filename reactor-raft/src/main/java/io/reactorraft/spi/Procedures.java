@@ -1,8 +1,8 @@
 package io.reactorraft.spi;
 
 /**
- * How an operator does what a message of the node advises. The defaults name calls of the API. A program that has commands or routes for
- * them gives its own words, as a service that {@link java.util.ServiceLoader} finds.
+ * Supplies the instructions that the node's messages give to an operator. The defaults name calls of the API. A program
+ * that has commands or routes for them gives its own words, as a service that {@link java.util.ServiceLoader} finds.
  *
  * <p>Each answer is a phrase that stands in parentheses, and works as it is written.
  */

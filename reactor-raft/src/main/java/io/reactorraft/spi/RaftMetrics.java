@@ -3,7 +3,7 @@ package io.reactorraft.spi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where measurements go. One method and an enum, so that a new metric breaks nobody.
+ * Receives a node's measurements. An enum names the metrics, so a new metric breaks no implementation.
  *
  * <p>Called on the loop, log, apply and transport threads: it must be quick, must not block, and must not throw.
  */

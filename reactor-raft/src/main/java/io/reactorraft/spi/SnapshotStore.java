@@ -7,7 +7,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Where snapshots lie (§7): streamed in and out, never whole in memory.
+ * Stores snapshots (§7). A snapshot is streamed in and out, and is never held in memory as a whole.
  *
  * <p><b>Order.</b> A snapshot counts once its mark in the log is durable, and not before:
  *

@@ -26,7 +26,7 @@ public final class StartRefusedException extends RuntimeException {
         return kind;
     }
 
-    /** Why a start was refused, by what can be done about it. */
+    /** The reasons for refusing a start, grouped by what an operator can do about them. */
     public enum Kind {
         /** The directory belongs to another node or another cluster: point this node at its own. */
         FOREIGN,

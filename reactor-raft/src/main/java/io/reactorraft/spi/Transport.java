@@ -16,7 +16,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * How members of all groups on this node reach their peers. Nothing happens before a returned publisher is subscribed to.
+ * Connects the members of all groups on this node to their peers. Nothing happens before a returned publisher is
+ * subscribed to.
  *
  * <p><b>Threads.</b> Every method may be called from any thread and returns at once. Receivers are called on the
  * transport's own threads and must not block.
@@ -39,8 +40,8 @@ public interface Transport {
     default void acceptServiceNames(List<String> names) {}
 
     /**
-     * Looks whether {@link #start} could bind this address, and leaves nothing behind: so that a node that cannot listen
-     * finds out before it has written anything. Fails as {@code start} would; a transport may have nothing to look at.
+     * Checks whether {@link #start} could bind this address, and leaves nothing open. So a node that cannot listen
+     * finds out before it has written anything. Fails as {@code start} would. A transport may have nothing to check.
      */
     default Mono<Void> probe(String listenAddress) {
         return Mono.empty();
@@ -109,7 +110,7 @@ public interface Transport {
     Mono<Void> close();
 
     /**
-     * Who we are to peers, checked by every handshake.
+     * The identity that this node presents to its peers, which every handshake checks.
      *
      * @param generation how often one member alone went on with the group, as far as this node's log tells: who is of an
      *     earlier one is refused, unless the group {@link Receiver#knows} it. That of {@link Receiver#standing} counts instead if
@@ -133,10 +134,12 @@ public interface Transport {
         void unreachable(String peerId);
 
         /**
-         * The peer's process has ended, as far as can be told from here: no connection to or from it is open, and who dials
-         * it is refused, is left before the handshake is answered, or meets another boot of it. Or the process goes on, and the
-         * group there has ended. Said once for each time that
-         * it was connected. It may be a mistake, of a firewall for instance, so it is a reason to look, and no more.
+         * Reports that the peer's process seems to have ended. No connection to or from the peer is open, and an
+         * attempt to connect is refused, is closed before the handshake is answered, or reaches a restarted process. It
+         * is also called if the process goes on and its member of this group has ended.
+         *
+         * <p>It is called once for each time that the peer was connected. The report may be wrong, for instance because
+         * of a firewall, so treat it only as a hint.
          */
         default void gone(String peerId) {}
 
@@ -183,7 +186,7 @@ public interface Transport {
     }
 
     /**
-     * Why one member does not talk to another.
+     * The reason why one member refuses to talk to another member.
      *
      * @param reason one line for people, which says what to do
      * @param knownIndex up to where whoever refuses has applied the group's log: what it knows of the members; 0: it does

@@ -9,7 +9,7 @@ package io.reactorraft.stream;
 public final class GapException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Why there is a gap. */
+    /** The cause of the gap. */
     public enum Kind {
         /** A snapshot has replaced a command after the position. Another member may still have that command. */
         COMPACTED,

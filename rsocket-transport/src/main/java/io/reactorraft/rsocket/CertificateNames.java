@@ -13,7 +13,7 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
 /**
- * Whom a certificate belongs to.
+ * The names and addresses for which a certificate was issued.
  *
  * @param hosts its alternative names that are names of hosts, perhaps with a wildcard
  * @param addresses its alternative names that are IP addresses

@@ -242,7 +242,7 @@ final class Dialler {
         return error instanceof IOException && !(error instanceof SSLException);
     }
 
-    /** RSocket's way to a connection that stands already. */
+    /** Adapts an open connection for RSocket. */
     private record Established(FrameConnection connection) implements ClientTransport {
 
         @Override

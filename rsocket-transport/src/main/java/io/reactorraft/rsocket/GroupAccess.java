@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which groups hear what comes over one accepted connection. Each group decides for itself, and may change its mind. Thread-safe.
+ * Tracks which groups accept the messages of one inbound connection. Each group decides for itself, and may change its
+ * mind. Thread-safe.
  *
  * <p>For a group that refuses the caller, its acknowledgements do not count from then on: another disk may have the caller's id, and would
  * get the credit. Its other messages are heard for a while, since they may be the last ones of a leader that was removed.

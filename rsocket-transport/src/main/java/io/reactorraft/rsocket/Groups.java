@@ -22,7 +22,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * The groups that share this transport, each with its ear. Thread-safe.
+ * The groups that share this transport, each with its receiver. Thread-safe.
  *
  * <p>A receiver that throws breaks its own contract; it is named in the log, and neither the connection nor the other
  * groups suffer for it.

@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who speaks to whom, settled before anything else: who dials says it in the SETUP frame and then asks for the verdict;
- * who accepts judges, and says who it is; who dialled judges that in turn.
+ * Establishes the identities of both ends of a connection before anything else is sent. The caller identifies itself in
+ * the SETUP frame, and asks for a verdict. The accepting side checks the caller and identifies itself, and the caller
+ * checks that answer in turn.
  *
  * <p>Protocol, cluster and id are settled for the connection. All else is settled for each group that the caller speaks for, and the
  * connection stays while one of them is welcome. See {@link OlderPeers} for members that know one verdict alone.

@@ -471,6 +471,6 @@ final class Inbound implements SocketAcceptor, RSocket {
         }));
     }
 
-    /** Who calls, and what for. */
+    /** The peer that has opened the connection, and the purpose of the connection. */
     private record Caller(String id, Purpose purpose, Hello hello, GroupAccess access) {}
 }

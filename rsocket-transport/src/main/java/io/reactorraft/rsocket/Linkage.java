@@ -4,8 +4,9 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
 /**
- * Jars that do not fit together, those of Netty 4.1 and 4.2 for instance, show as a {@link LinkageError} when a class is first used.
- * Reactor throws such errors at the thread that subscribes, and on an event loop nobody hears them.
+ * Turns a {@link LinkageError} into an error signal. Incompatible jars, such as those of Netty 4.1 and 4.2, cause that
+ * error when a class is first used. Reactor throws it on the subscribing thread, and on an event loop no caller would
+ * see it.
  */
 final class Linkage {
 

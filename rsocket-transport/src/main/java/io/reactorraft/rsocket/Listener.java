@@ -40,8 +40,8 @@ import reactor.netty.DisposableServer;
 import reactor.netty.tcp.TcpServer;
 
 /**
- * The port: takes connections, a bounded number of them, and sees each through to its handshake. Of several message
- * connections of one member the latest counts: the older ones are of a network, or of a process, that is gone.
+ * Accepts a bounded number of connections on the transport's port, and takes each through its handshake. Of several
+ * message connections of one member the latest counts: the older ones are of a network, or of a process, that is gone.
  */
 final class Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);

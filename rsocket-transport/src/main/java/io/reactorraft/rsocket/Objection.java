@@ -4,7 +4,7 @@ import io.reactorraft.spi.Transport.Refusal;
 import java.time.Instant;
 
 /**
- * Why nothing passes between two members, or between one group of theirs.
+ * A refusal that blocks the traffic between two members, for all their groups or for one group.
  *
  * @param byPeer whether the other side refuses us; else we refuse it
  * @param since when that began

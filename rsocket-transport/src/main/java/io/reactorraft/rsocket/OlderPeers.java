@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What the single verdict of members up to release 0.2 means for each group. */
+/** Translates the single verdict that members up to release 0.2 send into a verdict for each group. */
 final class OlderPeers {
 
     private OlderPeers() {}

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Our groups and one peer: which of them name it, and for which nothing passes, whether a connection stands or not. Each group hears
- * of its own objections alone.
+ * Tracks which local groups name one peer, and which of them are blocked by a refusal, whether or not a connection is
+ * open. Each group hears of its own objections alone.
  *
  * <p><b>Threads.</b> {@link #named}, {@link #objectionTo} and {@link #reportIsDue} may be called from any thread, everything else on the
  * control loop.
@@ -36,7 +36,7 @@ final class PeerGroups {
     private final Map<String, ByteString> met = new HashMap<>();
     private volatile Map<String, Objection> objections = Map.of();
 
-    /** What was said about one group. */
+    /** The last refusal for one group, and the timer for its missing verdict. */
     private static final class Told {
         final VerdictTimeout undecided;
 

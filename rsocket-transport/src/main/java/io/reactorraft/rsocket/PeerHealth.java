@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of a peer's way and clock. Thread-safe. */
+/** Records whether a peer is reachable, and the measurements of its connection and clock. Thread-safe. */
 final class PeerHealth {
 
     private boolean reachable;

@@ -28,8 +28,8 @@ import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
 /**
- * Our way to one peer: dials it, and again whenever the connection is lost, until it is let go of. At most one attempt
- * is under way at any time.
+ * The outbound link to one peer. It dials the peer, and redials after each lost connection, until it is released. At
+ * most one attempt is under way at any time.
  *
  * <p>While no connection stands, messages are dropped at once: what waited for a dead peer would be stale when it comes
  * back, and Raft has better to send by then.

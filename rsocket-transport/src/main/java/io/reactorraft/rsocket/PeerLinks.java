@@ -15,7 +15,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Our links, one a peer, shared by all groups.
+ * The outbound links, one for each peer, which all groups share.
  *
  * <p>A link lives while a group names the peer, or while the peer is connected to us: a member that our own, perhaps
  * old, list does not know is answered at the address of its handshake.

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the process that a peer was has ended, from what happens to connections. Each of the methods answers whether that
- * is certain enough, from this on, to say so: no connection stands either way, and nobody answers; or another boot does.
- * Said once for each time that it was connected. Belongs to the control loop.
+ * Infers from connection events that a peer's process has ended. The process counts as ended if no connection is open
+ * in either direction and nothing listens at its address, or if a process with another boot id answers.
+ *
+ * <p>The method for each event returns whether the end should be reported. That happens once for each time that the
+ * peer was connected. Only the control loop uses this class.
  */
 final class PeerProcess {
 

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 
 /**
- * Logs what others can cause without end: the first of a kind at once, then at most once a minute, with a count of what
- * was passed over. Thread-safe.
+ * Limits the rate of log lines that remote callers can cause. The first line of a kind is logged at once. Later lines
+ * are logged at most once a minute, with the number of suppressed lines. Thread-safe.
  */
 public final class QuietLog {
 

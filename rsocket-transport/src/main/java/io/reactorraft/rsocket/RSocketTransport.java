@@ -52,7 +52,7 @@ public final class RSocketTransport implements Transport {
     private @Nullable Probe probe;
     private @Nullable Mono<Void> closing;
 
-    /** A look at whether the port is free, which all groups share. */
+    /** A check of whether the port is free. All groups share its result. */
     private record Probe(String listenAddress, Mono<Void> result) {}
 
     /** With {@link RSocketTransportConfig#defaults}; for {@link java.util.ServiceLoader}. */

@@ -8,7 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the transport behaves. Immutable; each wither answers a changed copy and refuses, at once, what makes no sense.
+ * The settings of the transport. The class is immutable: each {@code with} method returns a changed copy, and rejects
+ * an invalid value at once.
  *
  * <p>All members of a cluster should agree on {@link #maxMessageBytes}: it bounds what is sent as well as what is taken.
  */
@@ -95,12 +96,18 @@ public final class RSocketTransportConfig {
         return values.keepAliveTimeout;
     }
 
-    /** How often RSocket asks for a sign of life where no {@link Prober} does: as it only looks then, twice as often. */
+    /**
+     * The interval of RSocket's keepalives on a connection without a {@link Prober}. RSocket checks for a timeout only
+     * when it sends a keepalive, so it sends them twice as often.
+     */
     Duration unprobedInterval() {
         return values.keepAliveInterval.dividedBy(2);
     }
 
-    /** For how long RSocket waits for one; between two looks, so that a moment more or less does not decide. */
+    /**
+     * The time for which RSocket waits for a keepalive. It ends between two checks, so that a small delay does not
+     * change the result.
+     */
     Duration unprobedTimeout() {
         return values.keepAliveTimeout.plus(values.keepAliveInterval.dividedBy(4));
     }

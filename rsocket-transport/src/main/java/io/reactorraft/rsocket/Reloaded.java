@@ -17,14 +17,14 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Something that is made of files, and made anew when they change. Where the new files cannot be used, what was made before stays
- * in use, and the log says so once.
+ * A value that is built from files, and is rebuilt when the files change. Where the new files cannot be used, what was
+ * made before stays in use, and the log says so once.
  *
  * <p>Files are read on a scheduler that may block; {@link #now} may be called from any thread.
  */
 public final class Reloaded<T> {
 
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
 
@@ -35,7 +35,7 @@ public final class Reloaded<T> {
     private boolean said;
 
     /**
-     * How it is made. Called on threads that may block; {@code toString} names it in the log.
+     * Builds the value from its files. Called on threads that may block; {@code toString} names it in the log.
      *
      * @param <T> what is made
      */
@@ -89,15 +89,15 @@ public final class Reloaded<T> {
 
     /** Looks for changed files every second, until disposed of. Holds no thread in between. */
     public Disposable watch() {
-        return Flux.interval(LOOK_EVERY, RaftSchedulers.timers())
+        return Flux.interval(POLL_INTERVAL, RaftSchedulers.timers())
                 .onBackpressureDrop()
                 .concatMap(tick -> Mono.fromRunnable(this::look).subscribeOn(RaftSchedulers.blocking()), 0)
                 .subscribe(null, error -> LOG.warn("{} is no longer read again: {}", source, error.toString()));
     }
 
     /**
-     * Looks once; may block. Files are replaced one after the other, so only those that still cannot be used at the next look are
-     * spoken of.
+     * Checks the files once, and may block. Files are replaced one after the other, so unusable files are reported only
+     * if they are still unusable at the next poll.
      */
     public synchronized void look() {
         Made<T> before = made;

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Mono;
 
 /**
- * Requests to whoever is at an address: on the connection that stands to a peer, else on one made for the occasion.
+ * Sends requests to an address, over the open connection to a peer if there is one, and otherwise over a temporary
+ * connection.
  *
  * <p>What certainly never began is told apart from what may have been carried out: callers repeat only the former.
  */

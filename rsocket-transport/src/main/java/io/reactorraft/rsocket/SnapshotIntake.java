@@ -150,7 +150,7 @@ final class SnapshotIntake {
         return new HostilePeerException(HostilePeerException.Kind.PAYLOAD, "sent " + what);
     }
 
-    /** What one connection carries of the snapshot. */
+    /** The part of the snapshot that one connection carries. */
     final class Part {
 
         private final Sinks.One<Long> positioned = Sinks.one();

@@ -2,7 +2,7 @@ package io.reactorraft.rsocket;
 
 import io.reactorraft.rsocket.internal.tls.TlsReasons;
 
-/** Why a TLS handshake failed, in words for the operator of this side. */
+/** Explains a failed TLS handshake to the operator of this side. */
 public final class TlsFailure {
     private TlsFailure() {}
 

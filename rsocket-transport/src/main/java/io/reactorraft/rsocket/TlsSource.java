@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Where keys and certificates come from. Called on threads that may block. */
+/** A source of keys and certificates. Called on threads that may block. */
 interface TlsSource extends Reloaded.Source<TlsSource.Contexts> {
 
     /** Unless a program wants others. */
     List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
-    /** For the peers that dial us, and for those that we dial. */
+    /** The TLS contexts for inbound and for outbound connections. */
     record Contexts(SslContext server, SslContext client) {}
 
     static TlsSource of(TlsFiles files) {

@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For how long a peer and we have had no verdict on each other. That is so for as long as one of us reads its log back, and
- * no reason to worry; one that never gets on with it, or starts again and again, must not go unnoticed. Belongs to the
- * control loop.
+ * Measures for how long this node and a peer have had no handshake verdict on each other. That is so for as long as one
+ * of us reads its log back, and no reason to worry; one that never gets on with it, or starts again and again, must not
+ * go unnoticed. Belongs to the control loop.
  */
 final class VerdictTimeout {
 

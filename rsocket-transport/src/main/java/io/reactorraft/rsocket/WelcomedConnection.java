@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A connection that we dialled and whose other side made us welcome.
+ * An outbound connection whose handshake the other side has accepted.
  *
  * @param welcome what was said in the last greeting
  * @param address where the other side was reached

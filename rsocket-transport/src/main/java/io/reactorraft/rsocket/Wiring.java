@@ -3,7 +3,7 @@ package io.reactorraft.rsocket;
 import io.reactorraft.rsocket.internal.network.Loops;
 import org.jspecify.annotations.Nullable;
 
-/** What the parts of a started transport share. */
+/** The collaborators that all components of a started transport share. */
 record Wiring(
         RSocketTransportConfig config,
         String selfId,

@@ -75,7 +75,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     private volatile boolean closed;
 
     /**
-     * What exists from opening on.
+     * The resources of a store that has been opened.
      *
      * @param thread does all work on files
      * @param done once the directory is read

@@ -1,7 +1,8 @@
 package io.reactorraft.wal;
 
 /**
- * What all groups of a log may take together. {@link WalConfig#cacheBytes} and {@code RaftConfig.snapshotLogBytes} count for each group.
+ * The disk space and cache memory that all groups of a log may use together. {@link WalConfig#cacheBytes} and
+ * {@code RaftConfig.snapshotLogBytes} count for each group.
  *
  * @param diskBytes of the log's files. When they take three quarters of this, the groups with the oldest entries take snapshots. The
  *     budget grows to twice the size of all groups' latest snapshots, so that snapshots never cost more writing than the log. A log with

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log holds, as it lies there: read while no node uses it, without changing anything, and without the flags that
- * writing needs.
+ * A report on the contents of a log on disk. The log is read while no node uses it, without any change, and without the
+ * JVM flags that writing needs.
  *
  * <p>Its verdict is that of a start: it is damaged where, and only where, a node would refuse to start with it.
  *

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * From a directory to a log that can be written: lock, read back, begin a segment, and only then clear away what is
- * obsolete.
+ * Opens a directory as a writable log. It locks the directory, recovers the log, begins a segment, and only then
+ * deletes obsolete files.
  *
  * <p>On the log's thread. Until everything was read and found good, nothing on disk is changed but the lock's file.
  */
@@ -88,7 +88,10 @@ final class LogOpening {
         }
     }
 
-    /** What the writer is put together from; {@code reader} is told which files there are, and prepares new ones. */
+    /**
+     * The collaborators from which the writer is built. The {@code reader} is told which files exist, and prepares new
+     * files.
+     */
     record Wiring(Sizes sizes, GroupLogs groups, SyncTimer timer, Disk disk, LogReader reader) {
 
         WalConfig config() {
@@ -100,7 +103,7 @@ final class LogOpening {
         }
     }
 
-    /** What a log may take of disk and memory. */
+    /** A log's limits for disk space and memory. */
     record Sizes(WalConfig config, LogBudget budget, SegmentRoom room) {}
 
     private WalWriter begin(

@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * A directory while a store has it: the two threads, the lock, and the order in which they come and go.
+ * The resources of an open log: its two threads and its lock, with the order in which they are acquired and released.
  *
  * <pre>
  *   open:   lock ▶ read back ▶ the node's check ▶ begin a segment ▶ opened

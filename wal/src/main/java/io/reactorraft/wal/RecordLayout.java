@@ -1,8 +1,6 @@
 package io.reactorraft.wal;
 
-/**
- * Where what stands in a record. All numbers are little-endian; a record begins at a multiple of four.
- */
+/** The offsets of a record's fields. All numbers are little-endian; a record begins at a multiple of four. */
 final class RecordLayout {
     static final int CRC = 0;
     static final int LENGTH = 4;

@@ -2,7 +2,7 @@ package io.reactorraft.wal;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a record says. The codes are on disk: a code once used is never used again. */
+/** The type of a record. The codes are on disk: a code once used is never used again. */
 enum RecordType {
     /** A {@code SegmentStart}: the first record of a segment. */
     SEGMENT_START(1),

@@ -65,7 +65,7 @@ final class Recovery {
     }
 
     /**
-     * What was found; the groups are in the {@link GroupLogs} given.
+     * The result of the recovery. The recovered groups are in the {@link GroupLogs} that the caller has passed.
      *
      * @param owner the oldest head; null in a new log
      * @param tear where a tail that was never acknowledged was torn; null: nowhere
@@ -90,7 +90,7 @@ final class Recovery {
         }
     }
 
-    /** Bytes of a segment that were damaged, as they are to be. */
+    /** The correct bytes for a damaged part of a segment. */
     record Repair(Path segment, RepairNote.Mended mended) {}
 
     Result run() throws IOException {

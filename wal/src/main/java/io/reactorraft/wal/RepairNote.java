@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What it takes to mend one damaged page at the end of a segment. It is written after the last document, in pages of its own, and
- * made durable by the same sync. The next document overwrites it.
+ * Parity data with which one damaged page at the end of a segment can be repaired. It is written after the last
+ * document, in pages of its own, and made durable by the same sync. The next document overwrites it.
  *
  * <p>A flipped bit in the last batch looks like a write that a power cut tore: nothing follows that proves the batch durable, and
  * {@code wal.mark} may lag. With the note nobody has to know which it was. An acknowledged batch is read back whole. One that was

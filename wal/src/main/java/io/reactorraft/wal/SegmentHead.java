@@ -7,7 +7,7 @@ import io.reactorraft.proto.SegmentStart;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** What a segment begins with: whose it is, what it follows, and every group as it stood. */
+/** The header of a segment, which names its owner, its predecessor, and the state of every group at its start. */
 record SegmentHead(Segment segment, SegmentStart start) {
 
     /** The number of the last record before this segment. */

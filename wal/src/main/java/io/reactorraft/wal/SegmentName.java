@@ -7,7 +7,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
 /**
- * How a segment's file is called.
+ * Builds and parses the file names of segments.
  *
  * <p>Chronicle names files by the hour they begin in. Our segments follow a counter, not a clock: segment {@code n} is the
  * hour {@code n} since 1970, so that a clock that steps back never touches the log.

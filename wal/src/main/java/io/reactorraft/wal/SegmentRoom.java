@@ -1,7 +1,7 @@
 package io.reactorraft.wal;
 
 /**
- * What the segments of a log take of the disk.
+ * The disk space that the segments of a log need.
  *
  * @param bytes of each segment. If Chronicle's block is larger, the rest of the file is a hole
  * @param leftFreeBytes what a further segment must leave of the disk

@@ -16,7 +16,7 @@ import net.openhft.chronicle.core.io.IOTools;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code wal.mark}: up to which record the log was durable at last.
+ * The file {@code wal.mark}, which names the last record that is known to be durable.
  *
  * <p>It is noted after each sync of the log, and synced itself once the log falls quiet. So it may lag, never lead. Records missing
  * below it were durable once: the log is damaged, not torn. Two slots are written in turn, so that one is always whole.

@@ -16,8 +16,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The log's own thread: takes all that waits, writes it, syncs once, and tells everybody; what comes during the sync is
- * the next batch (group commit).
+ * The log's own thread. It takes all waiting work, writes it, fsyncs once, and notifies the callers. Work that arrives
+ * during the fsync forms the next batch (group commit).
  *
  * <p>The first failure of a write or a sync is the last: what reached the disk is unknown from there on, so all that waits
  * and all that comes fails with the same error, and no sync is tried again.
@@ -98,7 +98,7 @@ final class WalThread {
             LockSupport.unpark(thread);
         }
         if (ended) {
-            failQueued(); // nobody else looks any more
+            failQueued(); // no other thread reads the queue any more
         }
     }
 
@@ -194,7 +194,7 @@ final class WalThread {
 
     /** Waits for work. What may wait until the log falls quiet is done here. */
     private Work take(WalWriter writer) throws IOException {
-        parks = true; // before the last look: whoever adds after it sees this
+        parks = true; // before the last poll, so that a thread which adds work later sees the flag
         Work next = queue.poll();
         long quietFrom = System.nanoTime() + QUIET_NANOS;
         while (next == null) {

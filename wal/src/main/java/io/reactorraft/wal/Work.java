@@ -9,7 +9,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Something the log's thread is asked to do, and the promise that it is done.
+ * A task for the log's thread, with the signal of its completion.
  *
  * <p>Writes are gathered: all of a batch are written, one sync makes them durable, then each promise is kept, in order.
  */
@@ -29,7 +29,7 @@ final class Work {
         void to(WalWriter writer) throws IOException;
     }
 
-    /** It begins a batch, so that the promises before it do not wait for it. */
+    /** Slow work. It begins a new batch, so that the work before it does not have to wait. */
     interface Slow extends Write {}
 
     /** {@code waiting} counts what is taken and not done. */

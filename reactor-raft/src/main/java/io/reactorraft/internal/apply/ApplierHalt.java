@@ -6,7 +6,7 @@ import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.OtherStateException;
 
 /**
- * Where an applier halted, and why. Raft goes on meanwhile; what needs the state does not.
+ * The index at which an applier halted, and the cause. Raft goes on meanwhile, but work that needs the state does not.
  *
  * @param index of the entry that could not be applied
  * @param part whose state machine failed on it; empty: the application's own
@@ -14,7 +14,7 @@ import io.reactorraft.replicated.OtherStateException;
 public record ApplierHalt(String name, long index, String part, Throwable cause) {
 
     /**
-     * Whether a halted member could undo the entry at which it halted.
+     * Says whether a halted member could undo the entry at which it halted.
      *
      * @param obstacle why not; empty: it could
      */

@@ -1,7 +1,7 @@
 package io.reactorraft.internal.apply;
 
 /**
- * What the {@link Applier} does just now.
+ * The current activity of the {@link Applier}.
  *
  * <pre>
  *   READING ⇄ APPLYING ⇄ HALTED ⇄ SEARCHING        any ─▶ RESTORING ─▶ APPLYING

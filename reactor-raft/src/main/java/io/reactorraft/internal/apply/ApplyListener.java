@@ -6,7 +6,7 @@ import io.reactorraft.replicated.Roster;
 import java.util.List;
 import reactor.core.publisher.Mono;
 
-/** Is told what the {@link Applier} has done, on the apply thread. */
+/** A listener for the progress of the {@link Applier}, which is called on the apply thread. */
 public interface ApplyListener {
 
     /**

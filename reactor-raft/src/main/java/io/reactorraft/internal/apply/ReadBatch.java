@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * subscribers whose reads are answered by then: a task for each would cost more than most queries.
  */
 public final class ReadBatch {
-    /** After so many answers it looks whether other work has waited for too long. */
+    /** After this many answers, the batch checks whether other work has waited for too long. */
     private static final int STRIDE = 16;
 
     private final long index;

@@ -21,7 +21,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Loads snapshots in place of the state, one at a time; of those that come meanwhile, the newest.
+ * Replaces the state with snapshots, one at a time. If several snapshots arrive meanwhile, only the newest is loaded.
  *
  * <p><b>Threads.</b> The apply thread, which the state machine may block; {@link #recover} may be subscribed to on any.
  */

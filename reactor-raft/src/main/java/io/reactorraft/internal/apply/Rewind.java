@@ -19,8 +19,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Where the state begins anew if an entry is to have no effect at all, because the state machine failed on it and may have changed
- * something before. The {@link Applier} then loads the latest snapshot and applies the log again, without that entry.
+ * Finds the point from which the state is rebuilt to undo an entry. This is needed if the state machine failed on the
+ * entry, since it may have changed something before it failed. The {@link Applier} then loads the latest snapshot and
+ * applies the log again, without that entry.
  *
  * <p>A young group has no snapshot yet. So the state before the first command is saved. No mark names that file, so it goes with the first
  * snapshot that has one, or at the next start.

@@ -33,7 +33,7 @@ final class Skipping {
     private long lastIndexAtStart;
     private long lookedAheadTo;
 
-    /** What the applier does on the way. */
+    /** The operations of the applier that are needed to skip an entry. */
     interface Steps {
         ApplyListener listener();
 

@@ -16,16 +16,16 @@ import reactor.core.scheduler.Scheduler;
  * another thread goes on in its place.
  */
 public final class SnapshotDelivery implements Scheduler {
-    /** How often to look whether the state machine blocks the apply thread. */
+    /** The time between two checks of whether the state machine blocks the apply thread. */
     static final long LOOK_MILLIS = 10;
 
     private final SerialQueue applyThread;
     private final Scheduler others;
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-    private final Disposable looks;
+    private final Disposable polls;
     private @Nullable Thread inside;
     private boolean isBlocked;
-    private @Nullable Runnable leftWaiting; // at the last look, while the apply thread waited, too
+    private @Nullable Runnable leftWaiting; // at the last poll, while the apply thread waited, too
 
     public SnapshotDelivery(SerialQueue applyThread) {
         this(applyThread, RaftSchedulers.blocking());
@@ -34,7 +34,7 @@ public final class SnapshotDelivery implements Scheduler {
     SnapshotDelivery(SerialQueue applyThread, Scheduler others) {
         this.applyThread = applyThread;
         this.others = others;
-        this.looks = others.schedulePeriodically(this::checkForHang, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        this.polls = others.schedulePeriodically(this::checkForHang, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Tasks that wait for one another come one at a time, so none overtakes another. */
@@ -96,7 +96,7 @@ public final class SnapshotDelivery implements Scheduler {
         }
     }
 
-    /** One look does not tell: a state machine may also wait for a moment, for a lock or for its disk. */
+    /** One poll is not enough to decide, because a state machine may also wait briefly for a lock or for its disk. */
     private synchronized boolean blocks(Runnable next) {
         Thread.State state = inside == null ? Thread.State.RUNNABLE : inside.getState();
         boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
@@ -107,6 +107,6 @@ public final class SnapshotDelivery implements Scheduler {
 
     @Override
     public void dispose() {
-        looks.dispose();
+        polls.dispose();
     }
 }

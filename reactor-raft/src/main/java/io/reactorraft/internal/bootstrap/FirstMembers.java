@@ -44,8 +44,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * How one of the first members finds its group. Its directory is empty, or was restored from a backup and never used. It asks all
- * others, again and again:
+ * Finds or bootstraps the group of one of the initial members. Its directory is empty, or was restored from a backup
+ * and never used. It asks all others, again and again:
  *
  * <ul>
  *   <li>One belongs to a group, or a group calls this node: this node asks to be let in, as any newcomer does. If it was restored, it
@@ -97,7 +97,7 @@ public final class FirstMembers {
     }
 
     /**
-     * What another member says.
+     * The reply of another initial member, or the reason why there is none.
      *
      * @param reply null: it says nothing
      * @param refusal of a group that takes this node for a removed member, or for one whose disk was lost; null: none

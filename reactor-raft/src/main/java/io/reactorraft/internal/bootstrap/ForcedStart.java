@@ -26,9 +26,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The last resort: one survivor goes on alone. Its whole log counts as committed, because its commit index lags and what lies
- * after that may have been acknowledged; and one entry more, of a new term, makes it the only member and raises the group's
- * generation. What the entry is to do happens when it is applied, here and on everybody who joins later.
+ * Forces a new cluster, in which one survivor goes on alone. This is the last resort after the majority is lost. Its
+ * whole log counts as committed, because its commit index lags and what lies after that may have been acknowledged; and
+ * one entry more, of a new term, makes it the only member and raises the group's generation. What the entry is to do
+ * happens when it is applied, here and on everybody who joins later.
  *
  * <p>Before the node takes part: on the thread of the log.
  */

@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What peers hear of a node that has found no group yet: who it is, and that it waits. It takes no part in anything else. */
+/**
+ * Answers peers while this node has no group yet: it says who the node is, and that the node waits. It takes no part in
+ * anything else.
+ */
 final class WaitingGate implements Transport.Receiver {
     private final ForwardReply answer;
     private final Consumer<Member> met;

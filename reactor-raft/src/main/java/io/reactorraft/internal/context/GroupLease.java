@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * What a member needs from outside its group in order to lead, if the group meets in a store. The defaults are those of all other groups.
+ * The lease that a member needs in order to lead, if its group meets in a store. The default methods are for groups
+ * without a store.
  *
  * <p><b>Threads.</b> Any. No method blocks.
  */

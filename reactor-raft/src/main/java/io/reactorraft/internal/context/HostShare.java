@@ -3,7 +3,7 @@ package io.reactorraft.internal.context;
 import java.util.function.LongSupplier;
 
 /**
- * What a node gets of the memory of its host, and whom it shares the network with.
+ * One node's share of its host's memory budgets, and the host's count of nodes that search for their groups.
  *
  * @param proposals for proposals of this node that wait for their result
  * @param forwarded for proposals of other members that wait for their result

@@ -12,7 +12,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * What a node does before it stops, while it still takes requests ({@link RaftPart#beforeStop}).
+ * Runs the work of {@link RaftPart#beforeStop} before a node stops, while the node still takes requests.
  *
  * <p><b>Threads.</b> Any.
  */

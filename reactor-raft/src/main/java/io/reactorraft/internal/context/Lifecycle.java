@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Where a node is between its start and its end: one compare-and-set state.
+ * The life cycle of a node from its start to its end, kept as one state that changes by compare-and-set.
  *
  * <pre>
  *   NEW ──start──▶ STARTING ──opened──▶ RUNNING ──stop or failure──▶ STOPPING ──▶ CLOSED

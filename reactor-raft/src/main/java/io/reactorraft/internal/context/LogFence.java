@@ -60,7 +60,7 @@ public final class LogFence {
     /** A cancel does not reach the log, which goes on with a write that it has taken. */
     private Mono<Void> counted(Mono<?> write) {
         return Mono.create(sink -> {
-            outstanding.incrementAndGet(); // before the look: a closing that comes after it waits for this write
+            outstanding.incrementAndGet(); // before the check, so that a later close waits for this write
             if (isClosed) {
                 ended();
                 sink.error(new RaftException.Stopped("the node has stopped, and writes nothing more", null));

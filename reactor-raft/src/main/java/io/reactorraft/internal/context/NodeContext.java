@@ -12,7 +12,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every part of a node works with. It holds nothing that changes but the ways to the node's end and to its loop.
+ * The settings, services and threads that all components of a node share. Mutable state is reached only through
+ * collaborators such as the life cycle and the loop.
  *
  * @param lifecycle is told of what ends the node
  * @param loop owns the core

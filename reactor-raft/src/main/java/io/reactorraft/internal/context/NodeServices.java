@@ -7,7 +7,7 @@ import io.reactorraft.spi.Tracing;
 import io.reactorraft.spi.Transport;
 
 /**
- * What a node works with.
+ * The transport, stores, metrics and tracing that a node uses.
  *
  * @param ownsTransport whether this node closes the transport: who made an instance closes it
  * @param ownsLog the same of the log

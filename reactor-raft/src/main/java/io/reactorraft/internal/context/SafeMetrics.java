@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a meter's mistakes from the node: what it throws is logged once. Else a command could count as failed whose effect the state has.
+ * Protects the node from exceptions of the metrics, which are logged once. Else a command could count as failed whose
+ * effect the state has.
  *
  * <p><b>Threads.</b> Any.
  */

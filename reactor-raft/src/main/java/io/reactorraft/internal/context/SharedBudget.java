@@ -26,7 +26,7 @@ public final class SharedBudget {
         return new Account();
     }
 
-    /** What one group holds of the budget. */
+    /** One group's share of the budget. */
     public final class Account {
         private long held;
         private boolean closed;

@@ -7,7 +7,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoOperator;
 import reactor.util.context.Context;
 
-/** What a service answers: it is subscribed as code of the service, and signals as code of the node. {@link ErrorWatch} has the rules. */
+/**
+ * Wraps a {@code Mono} that a service has returned. The subscription counts as code of the service, and the signals
+ * count as code of the node. {@link ErrorWatch} has the rules.
+ */
 final class WatchedMono<T> extends MonoOperator<T, T> {
     private final ErrorWatch errors;
 

@@ -4,7 +4,7 @@ import io.reactorraft.proto.Member;
 import io.reactorraft.spi.Procedures;
 import java.util.ServiceLoader;
 
-/** What messages advise, in the words of the program that runs the node: see {@link Procedures}. */
+/** Supplies the advice in messages, in the words of the program that runs the node: see {@link Procedures}. */
 public final class Advice {
     private static volatile Procedures procedures = new Procedures() {};
 

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node knows of the members: all that the log says ({@link Roster}), and tags and disks as members told them in handshakes.
+ * This node's directory of the members. It combines the log's {@link Roster} with the tags and data ids that members
+ * have sent in handshakes.
  *
  * <p><b>Threads.</b> The loop sets the roster, the transport's threads add what members tell, anyone reads.
  */

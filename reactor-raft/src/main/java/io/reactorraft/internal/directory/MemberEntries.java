@@ -7,7 +7,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.MembershipChange;
 import java.util.List;
 
-/** What an entry that changes the configuration tells of the members. */
+/** Writes and reads the details of members in an entry that changes the configuration. */
 public final class MemberEntries {
     private MemberEntries() {}
 

@@ -8,7 +8,7 @@ import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.Transport.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** What a group has against a peer, by its members and all disks that its log has named. */
+/** Decides whether a group refuses a peer, from the group's members and all data directories that its log has named. */
 public final class PeerVerdict {
 
     private PeerVerdict() {}

@@ -42,20 +42,20 @@ public final class HandoverDrains {
     }
 
     /** The handover to this member, inside of all guards. */
-    Mono<Void> guarded(String heir, Mono<Void> handover) {
-        return inside(guards, heir, handover, node.signals());
+    Mono<Void> guarded(String successor, Mono<Void> handover) {
+        return inside(guards, successor, handover, node.signals());
     }
 
     /** The handover to this member, inside of these guards, each of which is called on {@code signals}. */
     public static Mono<Void> inside(
             List<BiFunction<String, Mono<Void>, Mono<Void>>> guards,
-            String heir,
+            String successor,
             Mono<Void> handover,
             Scheduler signals) {
         Mono<Void> outermost = handover;
         for (BiFunction<String, Mono<Void>, Mono<Void>> guard : guards) {
             Mono<Void> inner = outermost;
-            outermost = Mono.defer(() -> guard.apply(heir, inner)).subscribeOn(signals);
+            outermost = Mono.defer(() -> guard.apply(successor, inner)).subscribeOn(signals);
         }
         return outermost;
     }

@@ -84,18 +84,18 @@ public final class LeaderWork {
     Mono<Void> betweenCalls(Runnable task) {
         return Mono.create(sink -> {
             AtomicBoolean isDone = new AtomicBoolean();
-            Runnable look = () -> {
+            Runnable check = () -> {
                 if (calls.get() == 0 && !isDone.getAndSet(true)) {
                     task.run();
                     sink.success();
                 }
             };
-            afterLastCall = look;
+            afterLastCall = check;
             sink.onDispose(() -> {
                 isDone.set(true);
                 afterLastCall = null;
             });
-            signals.post(look);
+            signals.post(check);
         });
     }
 

@@ -51,7 +51,7 @@ public final class LeadershipHandover {
     private final NodeFitness health;
     private final HandoverDrains drains;
     private final Successors successors;
-    private final List<String> heirs = new ArrayList<>(); // to whom leadership was handed, the latest last
+    private final List<String> triedSuccessors = new ArrayList<>(); // to whom leadership was handed, the latest last
     private List<Alarm> warnedOf = List.of();
     private @Nullable Long handedOverNanos;
     private @Nullable Long triedNanos;
@@ -92,7 +92,7 @@ public final class LeadershipHandover {
             handoversWhileStalled = 0;
         }
         boolean leads = core.role() == RaftRole.LEADER;
-        if (leads && isDue(node.nanoTime(), () -> hasHeir(core))) {
+        if (leads && isDue(node.nanoTime(), () -> hasSuccessor(core))) {
             if (!health.alarms().equals(warnedOf)) {
                 warnedOf = health.alarms();
                 LOG.warn(
@@ -115,7 +115,7 @@ public final class LeadershipHandover {
     }
 
     /** A state machine that is at fault is no reason to hand over to a member that has yet to catch up. A disk is. */
-    private boolean hasHeir(RawNode core) {
+    private boolean hasSuccessor(RawNode core) {
         return otherVoters(core)
                 .filter(LeadershipHandover::isActive)
                 .map(voter -> successors.obstacle(core, voter.getKey(), voter.getValue()))
@@ -163,9 +163,9 @@ public final class LeadershipHandover {
     /**
      * Whether an unfit leader should hand over now.
      *
-     * @param hasHeir whether a voter is there that could take over
+     * @param hasSuccessor whether a voter is there that could take over
      */
-    boolean isDue(long nowNanos, BooleanSupplier hasHeir) {
+    boolean isDue(long nowNanos, BooleanSupplier hasSuccessor) {
         if (health.isFitToLead()) {
             return false;
         }
@@ -173,7 +173,7 @@ public final class LeadershipHandover {
                 ? BETWEEN_HANDOVERS_NANOS
                 : node.config().electionTimeout().toNanos();
         Long last = handedOverNanos;
-        if ((last != null && nowNanos - last < pause) || !hasHeir.getAsBoolean()) {
+        if ((last != null && nowNanos - last < pause) || !hasSuccessor.getAsBoolean()) {
             return false;
         }
         handedOverNanos = nowNanos;
@@ -208,13 +208,13 @@ public final class LeadershipHandover {
                                 voter -> successors.obstacle(core, voter.getKey(), voter.getValue()),
                                 Comparator.nullsLast(Comparator.reverseOrder()))
                         .thenComparing(voter -> isActive(voter) || successors.hasAnswered(core, voter.getKey()))
-                        .thenComparing(voter -> -heirs.indexOf(voter.getKey()))
+                        .thenComparing(voter -> -triedSuccessors.indexOf(voter.getKey()))
                         .thenComparing(successors.byMerit(core)))
                 .map(Map.Entry::getKey)
                 .ifPresent(next -> {
-                    heirs.retainAll(otherVoters(core).map(Map.Entry::getKey).toList());
-                    heirs.remove(next);
-                    heirs.add(next);
+                    triedSuccessors.retainAll(otherVoters(core).map(Map.Entry::getKey).toList());
+                    triedSuccessors.remove(next);
+                    triedSuccessors.add(next);
                     core.transferLeadership(next);
                 });
     }
@@ -254,16 +254,16 @@ public final class LeadershipHandover {
             return new RaftException.NotLeader(node.settings().id() + " does not lead", members.find(core.leaderId()));
         }
         Map<String, Status.PeerProgress> known = core.progress();
-        Status.PeerProgress heir = known.get(id);
-        if (heir == null) {
+        Status.PeerProgress successor = known.get(id);
+        if (successor == null) {
             return new RaftException.Rejected(
                     "there is no member '" + id + "'; members: " + String.join(", ", new TreeSet<>(known.keySet())));
         }
-        if (heir.learner() && !node.settings().isSelfManaged()) {
+        if (successor.learner() && !node.settings().isSelfManaged()) {
             return new RaftException.Rejected("'" + id + "' is a learner and cannot lead: promote it first");
         }
         // A transfer stops writes, for an election timeout if it fails, and for longer if it succeeds too early.
-        Obstacle obstacle = id.equals(node.settings().id()) ? null : successors.obstacle(core, id, heir);
+        Obstacle obstacle = id.equals(node.settings().id()) ? null : successors.obstacle(core, id, successor);
         boolean isShared = obstacle == Obstacle.HALTED && health.fitness() == Fitness.HALTED;
         return obstacle == null || isShared
                 ? null

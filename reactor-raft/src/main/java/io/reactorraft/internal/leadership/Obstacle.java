@@ -3,7 +3,10 @@ package io.reactorraft.internal.leadership;
 import io.reactorraft.proto.Fitness;
 import org.jspecify.annotations.Nullable;
 
-/** Why a member would be a bad successor. If all members have an obstacle, one with an earlier obstacle is the lesser evil. */
+/**
+ * A reason why a member would be a bad successor. If all members have an obstacle, the member whose obstacle is
+ * declared first is preferred.
+ */
 public enum Obstacle {
     STOPS("it is about to stop"),
     BEHIND("its state is far behind the leader's"),

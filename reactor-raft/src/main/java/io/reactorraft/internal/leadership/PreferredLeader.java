@@ -72,32 +72,32 @@ final class PreferredLeader {
             follow(core, running);
             return;
         }
-        String heir = best(core);
-        if (heir != null) {
-            PriorityHandover next = new PriorityHandover(node, leadership, work, heir, core.term());
+        String successor = best(core);
+        if (successor != null) {
+            PriorityHandover next = new PriorityHandover(node, leadership, work, successor, core.term());
             attempt = next;
             next.begin(handover.drains(), later -> transfer(later, next));
         }
     }
 
     private void follow(RawNode core, PriorityHandover running) {
-        String heir = running.heir();
+        String successor = running.successor();
         boolean isLost = core.term() != running.term();
         if (running.isTransferring()) {
             if ((isLost && !core.leaderId().isEmpty()) || (running.isOverdue() && !core.isTransferring())) {
-                end(core, running, !heir.equals(core.leaderId()));
+                end(core, running, !successor.equals(core.leaderId()));
             }
         } else if (running.isDeclined()) {
-            LOG.debug("{} keeps the leadership: the application has declined {}", prefix(), heir);
-            pause(heir, failures(heir), patienceNanos);
+            LOG.debug("{} keeps the leadership: the application has declined {}", prefix(), successor);
+            pause(successor, failures(successor), patienceNanos);
             end(core, running, false);
-        } else if (isLost || !isStillDue(core, heir)) {
+        } else if (isLost || !isStillDue(core, successor)) {
             end(core, running, false);
         } else if (running.beginsToWaitLong(patienceNanos)) {
             LOG.info(
                     "{} hands leadership to {} for its priority once the running leader work has ended",
                     prefix(),
-                    heir);
+                    successor);
         }
     }
 
@@ -105,31 +105,31 @@ final class PreferredLeader {
     private boolean transfer(RawNode core, PriorityHandover due) {
         boolean begins = due.equals(attempt)
                 && core.term() == due.term()
-                && isStillDue(core, due.heir())
-                && handover.to(core, due.heir()) == null;
+                && isStillDue(core, due.successor())
+                && handover.to(core, due.successor()) == null;
         if (begins) {
             LOG.info(
                     "{} hands leadership to {}, whose priority {} is higher than its own, {}",
                     prefix(),
-                    due.heir(),
-                    successors.priority(due.heir()),
+                    due.successor(),
+                    successors.priority(due.successor()),
                     node.settings().leaderPriority());
         }
         return begins;
     }
 
     private void end(RawNode core, PriorityHandover running, boolean hasFailed) {
-        String heir = running.heir();
+        String successor = running.successor();
         if (hasFailed) {
-            int failures = Math.min(failures(heir) + 1, MAX_DOUBLINGS);
-            pause(heir, failures, patienceNanos << failures);
+            int failures = Math.min(failures(successor) + 1, MAX_DOUBLINGS);
+            pause(successor, failures, patienceNanos << failures);
             LOG.warn(
                     "{} has handed leadership to {} for its priority, which has not taken over. The next try is in {} s at the earliest",
                     prefix(),
-                    heir,
+                    successor,
                     Duration.ofNanos(patienceNanos << failures).toSeconds());
         } else if (running.isTransferring()) {
-            pauses.remove(heir);
+            pauses.remove(successor);
         }
         attempt = null;
         running.end(core.role() == RaftRole.LEADER

@@ -24,7 +24,7 @@ final class PriorityHandover {
     private final NodeContext node;
     private final LeadershipBroadcaster leadership;
     private final LeaderWork work;
-    private final String heir;
+    private final String successor;
     private final long term;
     private final long begunNanos;
     private final Sinks.Empty<Void> over = Sinks.empty();
@@ -34,11 +34,11 @@ final class PriorityHandover {
     private boolean waitsLong;
     private @Nullable Long transferredNanos;
 
-    PriorityHandover(NodeContext node, LeadershipBroadcaster leadership, LeaderWork work, String heir, long term) {
+    PriorityHandover(NodeContext node, LeadershipBroadcaster leadership, LeaderWork work, String successor, long term) {
         this.node = node;
         this.leadership = leadership;
         this.work = work;
-        this.heir = heir;
+        this.successor = successor;
         this.term = term;
         this.begunNanos = node.nanoTime();
     }
@@ -57,7 +57,7 @@ final class PriorityHandover {
                     sink.success();
                 }))
                 .then(ended);
-        drains.guarded(heir, steps)
+        drains.guarded(successor, steps)
                 .takeUntilOther(ended)
                 .subscribeOn(node.signals())
                 .subscribe(nothing -> {}, this::failed, () -> isDeclined = true);
@@ -74,13 +74,13 @@ final class PriorityHandover {
         LOG.warn(
                 "{} does not hand leadership to {} for its priority, because a hook of the application has failed",
                 node.settings().logPrefix(),
-                heir,
+                successor,
                 error);
         isDeclined = true;
     }
 
-    String heir() {
-        return heir;
+    String successor() {
+        return successor;
     }
 
     long term() {

@@ -6,7 +6,10 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.proto.Standing;
 import org.jspecify.annotations.Nullable;
 
-/** What one member has told this node of how it could lead. It is changed in place, so that a heartbeat allocates nothing. Thread-safe. */
+/**
+ * One member's latest report of its fitness to lead. It is changed in place, so that a heartbeat allocates nothing.
+ * Thread-safe.
+ */
 final class SuccessorReport {
     private final long timeoutNanos;
     private int priority;

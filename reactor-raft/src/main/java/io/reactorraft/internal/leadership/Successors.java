@@ -20,7 +20,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * What this node knows of the members that could lead after it. "Caught up" means the state, and not only the log.
+ * Tracks which members are fit to take over the leadership from this node. "Caught up" means the state, and not only
+ * the log.
  *
  * <p>Each answer to a heartbeat tells how far its sender has applied the log. A member has caught up if it has applied what this node
  * had applied an election timeout ago. So old knowledge errs on the safe side: a member that has begun to restore a snapshot since its
@@ -33,7 +34,7 @@ public final class Successors {
     /** A member that has no more committed entries to apply than this is as good a successor as one that has none. */
     static final long FEW_ENTRIES = 64;
 
-    private static final Duration LOOK = Duration.ofMillis(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final NodeContext node;
     private final MemberDirectory members;
@@ -218,9 +219,9 @@ public final class Successors {
                 return Mono.empty();
             }
             long before = report.answers();
-            return Flux.interval(LOOK, node.threads().timers())
+            return Flux.interval(POLL_INTERVAL, node.threads().timers())
                     .onBackpressureDrop()
-                    .takeUntil(look -> report.answers() != before)
+                    .takeUntil(poll -> report.answers() != before)
                     .take(Duration.ofNanos(timeoutNanos / 2), node.threads().timers())
                     .then();
         });

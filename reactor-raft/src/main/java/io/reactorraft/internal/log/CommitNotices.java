@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a new commit index wait for the next write, or for the next tick. A leader tells it after each write, and after a crash it is told
- * again. With few writes in flight, half of the work of the log's thread was to note it at once.
+ * Delays the write of a new commit index until the next write or the next tick. A leader tells it after each write, and
+ * after a crash it is told again. With few writes in flight, half of the work of the log's thread was to note it at
+ * once.
  *
  * <p>A commit index that makes a configuration count does not wait: members that were removed by it are gone for good.
  *

@@ -29,7 +29,7 @@ public final class Inbox {
     private final AtomicInteger messages = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
-    /** What happens to the core on the loop's thread. */
+    /** An action that is run on the core, on the loop's thread. */
     @FunctionalInterface
     public interface Event {
         void happenTo(RawNode core);

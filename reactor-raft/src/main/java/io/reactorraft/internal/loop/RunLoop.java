@@ -139,10 +139,11 @@ public final class RunLoop {
     }
 
     /**
-     * Whether the next tick is soon enough: a heartbeat that tells nothing new, or an answer to one, says only that its sender is
-     * there. Half of what an idle node did was to wake for those. One that confirms a read or a lease is taken at once. So is a
-     * leader's next heartbeat if one waits already: that leader does not rest. It may have sent what was lost on its way, and sends
-     * it again to those who answer.
+     * Returns whether the message can wait for the next tick, which saves an idle node a wake-up. That holds for a
+     * heartbeat that brings no news, and for its answer: both only show that the sender is alive.
+     *
+     * <p>A message that confirms a read or a lease is handled at once. So is a leader's second heartbeat while the
+     * first still waits: that leader is busy, and resends lost entries only after an answer.
      */
     private boolean canWait(Message message) {
         Calm now = calm;

@@ -25,8 +25,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * How the members of a self-managing group are, as their leader sees them. Silence counts only while this leader was listening: not
- * before its leadership, before the member came, or while this process stood still.
+ * Tracks the health of the members of a self-managing group, on their leader. Silence counts only while this leader was
+ * listening: not before its leadership, before the member came, or while this process stood still.
  *
  * <p><b>Threads.</b> Loop only.
  */
@@ -63,7 +63,7 @@ final class Attendance {
         this.timeoutNanos = node.config().electionTimeout().toNanos();
     }
 
-    /** Looks at all members. At every tick of this node's leadership. */
+    /** Checks all members. It is called at every tick while this node leads. */
     List<Candidate> take(RawNode core, long now) {
         if (awaitedSinceNanos.isEmpty() || now - nowNanos > QUIET_TIMEOUTS * timeoutNanos) {
             awaitedSinceNanos.clear();
@@ -71,19 +71,19 @@ final class Attendance {
         }
         nowNanos = now;
         awaitedSinceNanos.keySet().retainAll(directory.roster().members().keySet());
-        List<Candidate> all = look(core, true);
-        return lacksHeir(all) ? look(core, false) : all;
+        List<Candidate> all = assess(core, true);
+        return lacksSuccessor(all) ? assess(core, false) : all;
     }
 
     /** A member that has the log, and has yet to restore it, is better than none: the state would end with this leader. */
-    private boolean lacksHeir(List<Candidate> members) {
+    private boolean lacksSuccessor(List<Candidate> members) {
         io.reactorraft.proto.Member self = directory.roster().members().get(selfId);
         return self != null
                 && self.getStage() != Stage.STAYS
                 && members.stream().noneMatch(each -> each.stage() == Stage.STAYS && each.health() == Health.CAUGHT_UP);
     }
 
-    private List<Candidate> look(RawNode core, boolean needsState) {
+    private List<Candidate> assess(RawNode core, boolean needsState) {
         Map<String, io.reactorraft.proto.Member> logged = directory.roster().members();
         Map<String, PeerProgress> progress = core.progress();
         Set<String> tieBreakers = tieBreakers();

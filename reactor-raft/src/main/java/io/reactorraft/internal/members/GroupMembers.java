@@ -27,7 +27,7 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** A node's part in who belongs to its group: it asks to be let in, and changes the members where it leads. */
+/** Handles membership for a node: asks the group to admit the node, and changes the members while the node leads. */
 public final class GroupMembers {
 
     /** A member with this tag lets only nodes join that have it, too. The tag's value tells the others why. */

@@ -67,7 +67,7 @@ final class MembershipChanges implements MemberChanges {
     private final ArrayDeque<MemberChange> queue = new ArrayDeque<>();
     private final List<MemberChange> underWay = new ArrayList<>();
     private final Map<String, Long> heardNanos = new HashMap<>();
-    private final Set<String> triedHeirs = new HashSet<>();
+    private final Set<String> triedSuccessors = new HashSet<>();
     private @Nullable Long ledSinceNanos;
     private long handedOverNanos;
     private boolean tookRequest;
@@ -164,7 +164,7 @@ final class MembershipChanges implements MemberChanges {
 
     @Override
     public void leadershipLost() {
-        triedHeirs.clear();
+        triedSuccessors.clear();
         ledSinceNanos = null;
         queue.forEach(each ->
                 each.answer.error(new RaftException.NotLeader(settings.id() + " does not lead any more", null)));
@@ -203,7 +203,7 @@ final class MembershipChanges implements MemberChanges {
                 caughtUp.add(id);
             }
         });
-        return new MembershipPlan.View(settings.id(), heardNanos.keySet(), voting, caughtUp, triedHeirs);
+        return new MembershipPlan.View(settings.id(), heardNanos.keySet(), voting, caughtUp, triedSuccessors);
     }
 
     // ------------------------------------------------------------------------------------------------- new targets
@@ -375,7 +375,7 @@ final class MembershipChanges implements MemberChanges {
 
     private void takeStep(RawNode core, Roster roster, long nowNanos) {
         // A transfer keeps everybody from writing, so there is a pause.
-        boolean isHandingOver = !triedHeirs.isEmpty() && nowNanos - handedOverNanos < pauseNanos();
+        boolean isHandingOver = !triedSuccessors.isEmpty() && nowNanos - handedOverNanos < pauseNanos();
         if (isProposing(core) || isHandingOver || isChanging(core)) {
             return;
         }
@@ -383,15 +383,15 @@ final class MembershipChanges implements MemberChanges {
         if (step == null) {
             return;
         }
-        String heir = step.handOverTo();
-        if (heir != null) {
-            LOG.info("{} hands leadership to {}, because it is to lose its vote", settings.logPrefix(), heir);
-            triedHeirs.add(heir);
+        String successor = step.handOverTo();
+        if (successor != null) {
+            LOG.info("{} hands leadership to {}, because it is to lose its vote", settings.logPrefix(), successor);
+            triedSuccessors.add(successor);
             handedOverNanos = nowNanos;
-            handover.to(core, heir);
+            handover.to(core, successor);
             return;
         }
-        triedHeirs.clear();
+        triedSuccessors.clear();
         if (step.change() != null) {
             change(core, step.change());
         }

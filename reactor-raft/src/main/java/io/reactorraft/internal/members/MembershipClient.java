@@ -29,8 +29,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * The members as this node knows them, and requests to change them on their way to the leader: one hop. If a leader is lost
- * meanwhile the next one is asked, since a repeated request does no harm. Any thread.
+ * Shows the members as this node knows them, and forwards requests for changes to the leader, in one hop. If a leader
+ * is lost meanwhile the next one is asked, since a repeated request does no harm. Any thread.
  */
 final class MembershipClient implements Membership {
     private final NodeContext node;

@@ -39,17 +39,17 @@ final class MembershipPlan {
     private final View view;
 
     /**
-     * How a leader sees its members.
+     * A leader's view of its members.
      *
      * @param there those that it hears from: they are on their way, or ready
      * @param voting those of them that hold something of the log; the others vote for nobody
      * @param caughtUp those of them that could vote without holding the group up
-     * @param triedHeirs those that leadership was handed to in vain
+     * @param triedSuccessors those that leadership was handed to in vain
      */
-    record View(String self, Set<String> there, Set<String> voting, Set<String> caughtUp, Set<String> triedHeirs) {}
+    record View(String self, Set<String> there, Set<String> voting, Set<String> caughtUp, Set<String> triedSuccessors) {}
 
     /**
-     * What to do now.
+     * The next action: a change to propose, or a handover.
      *
      * @param change to be proposed; null: leadership is to be handed over first
      * @param handOverTo to whom
@@ -163,16 +163,16 @@ final class MembershipPlan {
             return null; // it was safe when it was asked for; it is again when they are back
         }
         if (!voters.contains(view.self())) {
-            String heir = voters.stream()
+            String successor = voters.stream()
                     .filter(id ->
                             !Objects.requireNonNull(roster.members().get(id)).getLearner())
                     .filter(view.voting()::contains)
                     .filter(view.caughtUp()::contains)
-                    .filter(id -> !view.triedHeirs().contains(id))
+                    .filter(id -> !view.triedSuccessors().contains(id))
                     .findFirst()
                     .orElse(null);
-            if (heir != null) {
-                return new Step(null, heir);
+            if (successor != null) {
+                return new Step(null, successor);
             }
         }
         return new Step(MemberEntries.change(changes, NOTHING), null);

@@ -22,8 +22,9 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * Has the log name the address that this member was started with. A member that comes back elsewhere asks the leader for that, as it
- * once asked to be let in. Once both agree it asks no more: a later request that moves the member is in the right.
+ * Updates this member's address in the log to the address with which the member was started. A member that comes back
+ * elsewhere asks the leader for that, as it once asked to be let in. Once both agree it asks no more: a later request
+ * that moves the member is in the right.
  *
  * <p>The group may have a leader by then that this member has never heard of, and that looks for it at the old address. So a member
  * without a leader asks the others in turn, and they pass the request on.

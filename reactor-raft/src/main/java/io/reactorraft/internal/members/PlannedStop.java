@@ -19,7 +19,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * How this node leaves a self-managing group in order.
+ * Takes this node out of a self-managing group at an orderly stop.
  *
  * <pre>
  *   STAYS ──giveUpVote──▶ LEAVES ──stop──▶ STOPS ──▶ removed

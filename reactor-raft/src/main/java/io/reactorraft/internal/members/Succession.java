@@ -10,8 +10,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Hands leadership over because this leader leaves its self-managing group, or a learner is to lead.
  *
- * <p>The heir has often got its vote a moment ago, and does not campaign before it has applied that change. So the leader asks again
- * at each tick. A transfer keeps everybody from writing. So an attempt lasts half an election timeout, and then writes have as long.
+ * <p>The successor has often got its vote a moment ago, and does not campaign before it has applied that change. So the
+ * leader asks again at each tick. A transfer keeps everybody from writing. So an attempt lasts half an election
+ * timeout, and then writes have as long.
  *
  * <p><b>Threads.</b> Loop only.
  */
@@ -20,7 +21,7 @@ final class Succession {
 
     private final NodeSettings settings;
     private final long attemptNanos;
-    private @Nullable String heir; // of the attempt that is under way
+    private @Nullable String successor; // of the attempt that is under way
     private int attempts;
     private long sinceNanos; // when the latest attempt began
 
@@ -30,27 +31,27 @@ final class Succession {
     }
 
     /**
-     * Begins or continues an attempt, and answers whether one is under way.
+     * Begins or continues an attempt, and returns whether an attempt is under way.
      *
-     * @param heirs voters that could take over now; they have their turns
+     * @param successors the voters that could take over now, which are tried in turn
      */
-    boolean tick(RawNode core, List<String> heirs, long nowNanos) {
-        if (heir != null) {
+    boolean tick(RawNode core, List<String> successors, long nowNanos) {
+        if (successor != null) {
             core.transferLeadership(settings.id()); // ends the transfer: the core ignores a repeated one
-            heir = nowNanos - sinceNanos < attemptNanos && heirs.contains(heir) ? heir : null;
-        } else if (!heirs.isEmpty() && (attempts == 0 || nowNanos - sinceNanos >= 2 * attemptNanos)) {
-            heir = heirs.get(attempts++ % heirs.size());
+            successor = nowNanos - sinceNanos < attemptNanos && successors.contains(successor) ? successor : null;
+        } else if (!successors.isEmpty() && (attempts == 0 || nowNanos - sinceNanos >= 2 * attemptNanos)) {
+            successor = successors.get(attempts++ % successors.size());
             sinceNanos = nowNanos;
-            LOG.info("{} hands leadership to {}", settings.logPrefix(), heir);
+            LOG.info("{} hands leadership to {}", settings.logPrefix(), successor);
         }
-        if (heir != null) {
-            core.transferLeadership(heir);
+        if (successor != null) {
+            core.transferLeadership(successor);
         }
-        return heir != null;
+        return successor != null;
     }
 
     void leadershipLost() {
-        heir = null;
+        successor = null;
         attempts = 0;
     }
 }

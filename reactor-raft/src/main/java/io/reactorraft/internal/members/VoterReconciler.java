@@ -33,7 +33,8 @@ import java.util.stream.Collectors;
 import reactor.core.publisher.MonoSink;
 
 /**
- * The leader's part in a self-managing group. At each tick it looks at the members anew, and takes at most one step:
+ * Manages the members and voters of a self-managing group, on its leader. At each tick it looks at the members anew,
+ * and takes at most one step:
  *
  * <ul>
  *   <li>It changes the members: adds newcomers as learners, notes who leaves, and removes learners that stop or are gone.
@@ -153,16 +154,16 @@ final class VoterReconciler implements MemberChanges {
         }
         Set<String> voters = new TreeSet<>(VoterSelection.voters(members, settings.id(), settings.maxVoters()));
         Set<String> current = holdersOfLatestChange(core);
-        List<String> heirs = heirs(members, voters, current);
+        List<String> successors = successors(members, voters, current);
         String nominee = handover.nominee(core);
         if (nominee != null && members.stream().anyMatch(each -> each.id().equals(nominee) && mayLead(each))) {
             if (changeIndex <= handover.nominatedIndex()) {
                 return askForSignOfLife(core, roster, nominee);
             }
             voters.add(nominee); // as the leader it deals the seats anew
-            heirs = roster.voters().contains(nominee) && current.contains(nominee) ? List.of(nominee) : heirs;
+            successors = roster.voters().contains(nominee) && current.contains(nominee) ? List.of(nominee) : successors;
         }
-        return succession.tick(core, heirs, nowNanos)
+        return succession.tick(core, successors, nowNanos)
                 || changeVotes(core, roster, voters, current)
                 || changeMembers(core, roster, members);
     }
@@ -183,7 +184,7 @@ final class VoterReconciler implements MemberChanges {
     }
 
     /** Voters that can take over from this leader, if it leaves and its work has ended. */
-    private List<String> heirs(List<Candidate> members, Set<String> voters, Set<String> current) {
+    private List<String> successors(List<Candidate> members, Set<String> voters, Set<String> current) {
         Stage own = Objects.requireNonNull(directory.roster().members().get(settings.id()))
                 .getStage();
         if (!plannedStop.hasLeaderWorkEnded()) {

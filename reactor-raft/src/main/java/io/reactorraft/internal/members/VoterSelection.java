@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which members of a self-managing group are to vote. Pure.
+ * Chooses the voters among the members of a self-managing group. Pure.
  *
  * <ul>
  *   <li>Five staying members or more have five voters, three or four have three, and fewer have one. Silent members count, so silence
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class VoterSelection {
 
-    /** What the leader knows of a member, the best first. */
+    /** The health of a member as the leader sees it, from best to worst. */
     enum Health {
         /** It answers, and could vote without holding the group up. */
         CAUGHT_UP,
@@ -92,11 +92,11 @@ final class VoterSelection {
                 return ids(Stream.concat(chosen.stream(), Stream.of(leader)));
             }
         }
-        return ids(Stream.concat(Stream.of(leader), lastHeir()));
+        return ids(Stream.concat(Stream.of(leader), lastSuccessor()));
     }
 
     /** Nobody stays. Members that leave still hold locks, so a leader that stops hands the group to one of them. */
-    private Stream<Candidate> lastHeir() {
+    private Stream<Candidate> lastSuccessor() {
         List<Candidate> leaving = members.stream()
                 .filter(member ->
                         member.stage() == Stage.LEAVES && member.health().answers())

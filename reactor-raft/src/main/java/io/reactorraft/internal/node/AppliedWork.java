@@ -12,7 +12,7 @@ import java.util.List;
 import reactor.core.publisher.Mono;
 
 /**
- * What follows from work that the apply thread has done: the core hears of it, changes of the members take effect, and a snapshot
+ * Reacts to the progress of the apply thread: the core hears of it, changes of the members take effect, and a snapshot
  * may be due. Apply thread; the loop does what touches the core.
  */
 final class AppliedWork implements ApplyListener {

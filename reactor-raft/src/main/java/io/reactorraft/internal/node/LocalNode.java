@@ -46,8 +46,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The node behind the API. Each method hands its call to the part of the node ({@link NodeComponents}) that does the work. {@link
- * NodeStart} says how the node starts, and {@link NodeStop} how it ends.
+ * The implementation of {@code RaftNode} for one member. Each method hands its call to the part of the node
+ * ({@link NodeComponents}) that does the work. {@link NodeStart} says how the node starts, and {@link NodeStop} how it
+ * ends.
  */
 public final class LocalNode<C, R> implements RaftNode<C, R> {
     private final NodeContext node;

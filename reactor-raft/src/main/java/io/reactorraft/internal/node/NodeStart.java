@@ -11,7 +11,7 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * How a node starts:
+ * Starts a node, in these steps:
  *
  * <pre>
  *   {@link NodeRecovery}: open the log and the store of a {@code DiskStateMachine}, bind the port

@@ -16,8 +16,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * How a node ends, in this order, each step with a share of the grace: refuse new requests, cancel leader-only work, hand leadership
- * over, wait for proposals that are under way, stop the loop and tell everyone who waits, close the port, the snapshots and the log.
+ * Stops a node in these steps, each of which gets a share of the grace period: refuse new requests, cancel leader-only
+ * work, hand leadership over, wait for proposals that are under way, stop the loop and tell everyone who waits, close
+ * the port, the snapshots and the log.
  *
  * <p>A member of a self-managing group also gives its vote away, and has itself removed ({@link PlannedStop}).
  *
@@ -205,7 +206,7 @@ final class NodeStop {
         return parts.applier().end(why);
     }
 
-    /** Looks once a heartbeat whether something came true, for as long as patience lasts. */
+    /** Polls once per heartbeat interval until the condition holds or the time is over. */
     private Mono<Void> until(BooleanSupplier reached, Duration patience) {
         Duration beat = shortest(node.config().heartbeatInterval(), Duration.ofMillis(20));
         return Flux.interval(Duration.ZERO, beat, node.threads().timers())

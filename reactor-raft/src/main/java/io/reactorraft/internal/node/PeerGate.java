@@ -20,7 +20,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Takes what peers say, and hands it to the part of the node that deals with it. Called on the transport's threads; only posts.
+ * Receives the messages of peers, and dispatches each to the component of the node that handles it. Called on the
+ * transport's threads; only posts.
  */
 final class PeerGate implements Transport.Receiver {
     private final NodeContext node;

@@ -71,7 +71,7 @@ final class PeerSurvey implements RunLoop.Turn {
         }
     }
 
-    /** Among many groups, one whose log stands still looks less often: its peers say something new only at each probe. */
+    /** On a host with many groups, an idle group polls less often, because its peers report news only at each probe. */
     private long pauseNanos(RawNode core) {
         boolean isIdle = node.share() != null && core.restTicks() > 1 && core.lastIndex() == surveyedIndex;
         return isIdle ? IDLE_PAUSES * pauseNanos : pauseNanos;

@@ -10,8 +10,8 @@ import io.reactorraft.internal.proposal.SettingsAgreement;
 import io.reactorraft.internal.read.LeaseKeeping;
 
 /**
- * What a running node does at each tick, and when the next tick is due: one tick after the other while there is work,
- * several at once while the node rests.
+ * Does a running node's periodic work at each tick, and decides when the next tick is due: one tick after the other
+ * while there is work, several at once while the node rests.
  *
  * <p>Ticks that have passed are over before the loop reads the messages that came meanwhile, so none of them counts
  * against a message that only waited to be read. The tick that was awaited comes after the messages. On the loop's

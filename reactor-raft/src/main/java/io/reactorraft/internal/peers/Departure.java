@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Returns whether this running node must end because it does not belong to its group, and ends it. There are three reasons:
+ * Decides whether this running node must end because it does not belong to its group, and ends it. There are three
+ * reasons:
  *
  * <ul>
  *   <li>Its own log says that it was removed.

@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What shows that a member of a self-managing group will not come back: its address is not listed, or another instance answers there.
- * Neither is proof by itself, since lists and answers may be old. A member is <i>gone</i> if it is silent, too.
+ * Collects the signs that a member of a self-managing group will not come back: its address is not listed, or another
+ * instance answers there. Neither is proof by itself, since lists and answers may be old. A member is <i>gone</i> if it
+ * is silent, too.
  *
  * <p><b>Threads.</b> Any.
  */

@@ -31,7 +31,10 @@ final class OtherGroups {
     private final LongSupplier nanoTime;
     private final Map<String, OtherMember> met = new ConcurrentHashMap<>();
 
-    /** When a member of another group called last, and whether its group claims to have a member of this node's id. */
+    /**
+     * The time of the last call from a member of another group, and whether that group claims to have a member with
+     * this node's id.
+     */
     private record OtherMember(long nanos, boolean claims) {}
 
     OtherGroups(String selfId, LongSupplier nanoTime) {

@@ -48,7 +48,7 @@ public final class Refusals {
     }
 
     /**
-     * How this node sees itself.
+     * This node's view of its own membership.
      *
      * @param member whether its own log has it as a member, by this very disk
      * @param commitIndex up to where it knows that the log is the group's

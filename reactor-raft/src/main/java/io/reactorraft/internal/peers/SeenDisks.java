@@ -19,8 +19,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node has seen of its peers' disks. A disk that lacks entries which it held before was put back from an older copy. A disk
- * that two processes use was cloned. Neither may vote or acknowledge entries: the log counts one disk, and both would count as it.
+ * Detects peers whose data directory (disk) was rolled back or cloned. A disk that lacks entries which it held before
+ * was put back from an older copy. A disk that two processes use was cloned. Neither may vote or acknowledge entries:
+ * the log counts one disk, and both would count as it.
  *
  * <p>A second process is kept out while the first one is heard, so that no entry counts as held that only the clone has. Where the
  * first one is not heard, as between two followers, the second may be a restart. It is let in, and found out when both take turns.
@@ -156,7 +157,7 @@ final class SeenDisks {
         }
     }
 
-    /** What a peer that was made welcome has shown. */
+    /** The result of checking a peer that was admitted. */
     enum Finding {
         NOTHING,
         /** Two processes use its disk. */

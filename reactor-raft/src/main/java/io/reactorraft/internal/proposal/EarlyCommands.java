@@ -29,7 +29,7 @@ final class EarlyCommands {
         String part = command.getPart();
         return !part.isEmpty()
                 && applied.get().parts().getOrDefault(part, 0) == 0
-                && (leaderId.equals(node.settings().id()) || !rules.knows(leaderId, part)); // or it looks itself
+                && (leaderId.equals(node.settings().id()) || !rules.knows(leaderId, part)); // or the leader checks
     }
 
     /** What it is told once it has waited for too long. */

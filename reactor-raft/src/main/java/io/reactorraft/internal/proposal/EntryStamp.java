@@ -7,8 +7,8 @@ import io.reactorraft.proto.Payload;
 import java.io.IOException;
 
 /**
- * Makes an entry's data of a draft: adds the leader's time, and the version of the rules in force. So state machines need neither of
- * their own.
+ * Turns a draft into the data of an entry: adds the leader's time, and the version of the rules in force. So state
+ * machines need neither of their own.
  *
  * <p><b>Threads.</b> Loop only.
  */

@@ -59,7 +59,10 @@ public final class GroupClock {
     private @Nullable Long aheadSince;
     private List<Alarm> alarms = List.of();
 
-    /** What a peer's answer to a probe told. The next answer rarely takes equally long, to the nanosecond. */
+    /**
+     * The clock skew and round-trip time that one probe of a peer has measured. The next answer rarely takes equally
+     * long, to the nanosecond.
+     */
     private record Measured(Duration skew, @Nullable Duration roundTrip) {}
 
     /** The times that the peers' clocks allow. This node's clock decides in between. All relative to the monotonic clock. */

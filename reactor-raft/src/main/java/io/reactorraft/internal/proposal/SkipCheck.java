@@ -26,7 +26,7 @@ final class SkipCheck {
     private final NodeContext node;
     private final MemberDirectory members;
 
-    /** What is known of another member and the entry. */
+    /** The position of another member relative to the entry. */
     private enum Position {
         HALTED,
         APPLIED,

@@ -38,7 +38,7 @@ final class Lease {
 
     private record HeartbeatRound(long round, long nanos, long millis) {}
 
-    /** Term 0: no lease. */
+    /** The end of a lease. The term 0 means that there is no lease. */
     private record LeaseEnd(long term, long round, long nanos, long millis, boolean unlimited) {}
 
     /**

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Mono;
 
-/** Where reads of this node's state begin: each subscription is refused, or goes on to {@link PendingReads}. Any thread. */
+/**
+ * The entry point for reads of this node's state: each subscription is refused, or goes on to {@link PendingReads}. Any
+ * thread.
+ */
 public final class Reader {
     private final NodeContext node;
     private final Applier<?, ?> applier;
@@ -81,7 +84,7 @@ public final class Reader {
         }
     }
 
-    /** What {@code Mono.create} would do, without its further objects for each read. */
+    /** The {@code Mono} of one read. It behaves like {@code Mono.create}, but allocates fewer objects for each read. */
     private final class Read<T> extends Mono<T> {
         private final @Nullable Consistency consistency; // null: whatever this node has
         private final long leastIndex;

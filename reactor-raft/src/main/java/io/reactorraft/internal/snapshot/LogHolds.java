@@ -4,8 +4,9 @@ import io.reactorraft.internal.stream.CommitStreams;
 import java.util.function.LongSupplier;
 
 /**
- * Who still needs entries that a snapshot replaces: a follower to which an older snapshot is on its way, and a stream of commands that is
- * behind. Neither may fill the disk, so one that has fallen too far behind holds nothing.
+ * Keeps entries that a snapshot replaces from being compacted while a reader needs them. Such a reader is a follower
+ * that is receiving an older snapshot, or a stream of commands that is behind. Neither may fill the disk, so a reader
+ * that has fallen too far behind holds no entries.
  *
  * <p><b>Threads.</b> Any.
  */

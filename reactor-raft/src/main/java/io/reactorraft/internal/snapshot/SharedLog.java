@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a log that several groups share asks of one group, and the alarm about groups that keep the log from shrinking.
+ * Tells one group when a log that several groups share needs a snapshot from it. It also raises the alarm about groups
+ * that keep the log from shrinking.
  *
  * <p><b>Threads.</b> Any.
  */

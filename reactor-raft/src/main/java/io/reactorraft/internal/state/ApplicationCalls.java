@@ -82,7 +82,7 @@ public final class ApplicationCalls {
 
     /** Makes the call unless the gate is closed, and answers whether it did. */
     boolean run(Runnable call) {
-        running.incrementAndGet(); // before the look: a closing that comes after it waits for this call
+        running.incrementAndGet(); // before the check, so that a later close waits for this call
         try {
             boolean isOpen = refusal == null;
             if (isOpen) {

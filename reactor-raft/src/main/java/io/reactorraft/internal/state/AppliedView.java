@@ -8,8 +8,8 @@ import io.reactorraft.replicated.SharedSettings;
 import java.util.SortedMap;
 
 /**
- * All that other threads know of the replicated state. The applier replaces the view after each batch. It keeps the view while it applies
- * entries again after a skip, so the view never runs backwards.
+ * The view of the replicated state for threads other than the apply thread. The applier replaces the view after each
+ * batch. It keeps the view while it applies entries again after a skip, so the view never runs backwards.
  *
  * @param program what applies the entries; it never changes
  * @param index of the last entry that was applied

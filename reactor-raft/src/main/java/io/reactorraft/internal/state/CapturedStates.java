@@ -15,8 +15,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * What the state machines have captured for one snapshot. A state machine releases its capture when its Flux ends. A snapshot that fails
- * early never comes to that Flux, so the Flux is then subscribed to and cancelled.
+ * Holds the states that the state machines have captured for one snapshot, and makes sure that each is released. A
+ * state machine releases its capture when its Flux ends. A snapshot that fails early never comes to that Flux, so the
+ * Flux is then subscribed to and cancelled.
  *
  * <p><b>Threads.</b> Any.
  */

@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** What the runtime does to directories. Every method blocks. */
+/** Creates, fsyncs and deletes directories for the runtime. Every method blocks. */
 public final class Folders {
     private Folders() {}
 

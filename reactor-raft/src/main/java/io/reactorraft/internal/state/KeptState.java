@@ -7,8 +7,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A state that a snapshot stands for without holding its bytes, kept in memory. A new state machine has that state anyway. A state machine
- * that has applied commands needs the bytes to get back there, or it would apply the same commands twice.
+ * A state that is kept in memory, because a snapshot refers to it without containing its bytes. A new state machine has
+ * that state anyway. A state machine that has applied commands needs the bytes to get back there, or it would apply the
+ * same commands twice.
  *
  * <p><b>Threads.</b> Apply thread, but for {@link #failureFor} and {@link #awaitFor}.
  */

@@ -14,7 +14,8 @@ import java.util.zip.CRC32C;
 import reactor.core.publisher.Flux;
 
 /**
- * What the store of a {@code DiskStateMachine} keeps with each commit. It is a snapshot of everything but the application's state.
+ * The metadata that the store of a {@code DiskStateMachine} saves with each commit. It is a snapshot of everything but
+ * the application's state.
  *
  * <pre>
  *   "RRNT" │ format, 4 bytes │ StoreNote, as protobuf │ CRC-32C of all bytes before it, 4 bytes

@@ -85,7 +85,7 @@ public final class SnapshotContent {
         });
     }
 
-    /** Takes out of the whole what the state machine wrote, once. */
+    /** Extracts one state machine's data from the whole snapshot. It is used once. */
     private final class Cut {
         private final ByteString.Output sessions = ByteString.newOutput();
         private boolean partsAreOver = group.getPartsCount() == 0;

@@ -5,7 +5,7 @@ import io.reactorraft.proto.Part;
 import io.reactorraft.replicated.RuntimeState;
 
 /**
- * What a snapshot has for one state machine.
+ * Describes the part of a snapshot that belongs to one state machine.
  *
  * @param rules the version of the rules that the state follows
  * @param writer the latest version that the program knew which wrote the snapshot; 0: it had no state machine, or did not say

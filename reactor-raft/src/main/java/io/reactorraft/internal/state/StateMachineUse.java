@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node of a group each state machine object serves, or has served. A second node of that group would apply the same log to it
- * again. An object without state of its own may serve several groups.
+ * Records which node of a group each state machine object serves, or has served. A second node of that group would
+ * apply the same log to it again. An object without state of its own may serve several groups.
  *
  * <p><b>Threads.</b> Any.
  */
@@ -21,7 +21,7 @@ public final class StateMachineUse {
     private final String node;
     private volatile boolean hasEnded;
 
-    /** Equal for one object in one group alone, whatever its class says of equality. */
+    /** A key that identifies one object in one group, regardless of the object's own {@code equals}. */
     private static final class Identity extends WeakReference<Object> {
         private final String group;
         private final int hash;

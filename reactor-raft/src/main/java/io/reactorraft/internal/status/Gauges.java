@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Where the node stands, as numbers. A gauge keeps its last value for ever, so what no longer holds is taken back. Loop only. */
+/**
+ * Reports the status of the node as gauges. A gauge keeps its last value for ever, so what no longer holds is taken
+ * back. Loop only.
+ */
 final class Gauges {
 
     /** The meters of a former member are removed again at so many measurements: a late message to that member brings them back. */

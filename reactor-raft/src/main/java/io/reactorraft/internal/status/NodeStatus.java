@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node shows of itself: a {@link RaftStatus} to people, a {@link Standing} to its peers, and gauges to whoever measures.
- * Each turn of the loop renews it.
+ * Publishes the status of a node: a {@link RaftStatus} for the API, a {@link Standing} for its peers, and gauges for
+ * metrics. Each turn of the loop renews it.
  *
  * <p><b>Threads.</b> The loop writes. {@link #latest}, {@link #standing}, {@link #isBehind}, {@link #isReplaying} and {@link
  * #heard} may be called from any thread.

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The status of a node at the times when its loop takes none. */
+/** Builds the status of a node for the times when its loop does not produce one. */
 final class Statuses {
     private static final Set<Alarm.Kind> OF_HANGING_WORK =
             Set.of(Alarm.Kind.SLOW_APPLY, Alarm.Kind.DISK_STALLED, Alarm.Kind.SUBSCRIBER_BLOCKS);

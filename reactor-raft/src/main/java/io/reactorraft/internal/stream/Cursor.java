@@ -30,7 +30,7 @@ final class Cursor<C> implements Subscription {
     /** The edition of the effects by which the index was judged. What the cursor then emits needs no further judgement. */
     private @Nullable Object judgedBy;
 
-    /** What a cursor needs of its node. */
+    /** The services of the node that a cursor uses. */
     interface Source {
         Turns turns();
 

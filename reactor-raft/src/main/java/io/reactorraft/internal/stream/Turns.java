@@ -8,8 +8,8 @@ import java.util.function.IntSupplier;
 import reactor.util.concurrent.Queues;
 
 /**
- * The line in which all streams of a node wait for the signal thread. The whole line takes one place in that thread's queue. So a lost
- * leadership or the answer to a write waits for a few commands only, however many streams replay.
+ * The queue in which all streams of a node wait for the signal thread. The whole line takes one place in that thread's
+ * queue. So a lost leadership or the answer to a write waits for a few commands only, however many streams replay.
  *
  * <p><b>Threads.</b> Any. A cursor has one turn in the line at most.
  */

@@ -14,8 +14,9 @@ import reactor.core.scheduler.Scheduler;
 import reactor.util.concurrent.Queues;
 
 /**
- * Where a node's loop runs: one task after another, on the transport's thread if it lends one, else on the node's own. On the
- * transport's thread, a message reaches the core and its answer reaches the socket without waking a thread.
+ * The scheduler of a node's loop. It runs one task after another, on the transport's thread if the transport lends one,
+ * and otherwise on the node's own thread. On the transport's thread, a message reaches the core and its answer reaches
+ * the socket without waking a thread.
  *
  * <p>The node's own thread always keeps time. It also takes over if the transport ends before the node.
  */

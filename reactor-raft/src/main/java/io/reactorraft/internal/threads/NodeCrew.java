@@ -349,7 +349,7 @@ public final class NodeCrew {
         }
 
         private void sleep() {
-            sleeps = true; // before the last look, so that a task which is added after it wakes this thread
+            sleeps = true; // before the last check, so that a task which is added after it wakes this thread
             if (tasks.isEmpty() && duties.get() > 0) {
                 park();
             }

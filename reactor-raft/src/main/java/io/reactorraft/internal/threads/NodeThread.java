@@ -133,7 +133,7 @@ public final class NodeThread implements Scheduler {
     }
 
     private void sleep() {
-        sleeps = true; // before the last look, so that a task which is added after it wakes this thread
+        sleeps = true; // before the last check, so that a task which is added after it wakes this thread
         if (tasks.isEmpty() && !disposed) {
             Task next = delayed.peek();
             if (next == null) {

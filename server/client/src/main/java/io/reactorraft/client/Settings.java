@@ -4,7 +4,7 @@ import io.reactorraft.client.internal.connection.ServerAddress;
 import java.time.Duration;
 import java.util.List;
 
-/** What {@link RaftClientBuilder} has collected, with its defaults. */
+/** The settings that {@link RaftClientBuilder} has collected, with the defaults filled in. */
 record Settings(
         List<ServerAddress> addresses,
         String namespace,

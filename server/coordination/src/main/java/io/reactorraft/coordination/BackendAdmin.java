@@ -28,7 +28,7 @@ import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What an operator asks, as queries and commands. */
+/** Implements {@link CoordinationAdmin} with queries and commands of the backend. */
 final class BackendAdmin implements CoordinationAdmin {
     private static final int FORGET_TRIES = 3;
     private static final Duration FORGET_PAUSE = Duration.ofMillis(500);

@@ -1,6 +1,6 @@
 package io.reactorraft.coordination;
 
-/** Why a key has changed. */
+/** The reason why a key has changed. */
 public enum ChangeCause {
     /** Somebody has put or deleted the key. */
     WRITTEN,

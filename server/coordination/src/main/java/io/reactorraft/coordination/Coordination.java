@@ -12,8 +12,8 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /**
- * What the instances of one application agree on: locks, leaderships, jobs and a small shared map, kept by the Raft group of which each instance
- * is a member. Thread-safe.
+ * Locks, leaderships, jobs and a small shared map for the instances of one application. They are kept by the Raft group
+ * of which each instance is a member. Thread-safe.
  *
  * <pre>{@code
  * RaftNode<Void, Void> node = RaftNode.builder("n1").part("coordination", Coordination.state()). … .build();

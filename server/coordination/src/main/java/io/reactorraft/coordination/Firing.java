@@ -4,7 +4,8 @@ import io.reactorraft.coordination.internal.rules.Rules;
 import java.time.Instant;
 
 /**
- * What a run of a job is for. The work also finds it in Reactor's {@code Context}, under the key {@code Firing.class}.
+ * The firing for which a job runs, with its scheduled time and fencing token. The work also finds it in Reactor's
+ * {@code Context}, under the key {@code Firing.class}.
  *
  * @param job the id of the job
  * @param scheduledTime when the firing was due; of several that were merged, the latest

@@ -1,7 +1,7 @@
 package io.reactorraft.coordination;
 
 /**
- * This instance has a lock or a leadership.
+ * This instance's possession of a lock or of a leadership.
  *
  * @param name of the lock or leadership
  * @param fence the fencing token. It is higher than that of every earlier grant, of any name. Hand it to whatever you write to, so that it

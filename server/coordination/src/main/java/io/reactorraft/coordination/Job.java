@@ -10,7 +10,10 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What {@link Coordination#schedule} needs to know of a job. Immutable: each method answers a changed copy. */
+/**
+ * The definition of a job, for {@link Coordination#schedule}. It is immutable: each method that sets an option returns
+ * a changed copy.
+ */
 public final class Job {
     /** Characters that an id may have. */
     public static final int MAX_ID = 400;
@@ -42,7 +45,7 @@ public final class Job {
     /** @param given null: whoever has the leadership owns the job */
     record Ownership(String leadership, @Nullable Publisher<Boolean> given) {}
 
-    /** What ties the job to its instance. */
+    /** The signals and callbacks that tie the job to its instance. */
     record Hooks(Publisher<Boolean> ready, Publisher<?> stop, Supplier<? extends JobTurn> turns) {
         private static final Hooks NONE = new Hooks(Mono.just(true), Flux.never(), () -> () -> Mono.just(true));
     }

@@ -5,8 +5,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of firings of a job while this instance owned it, for meters and logs. An instance that dies may take an event with it. The
- * group's own counts are in {@link JobStatus}.
+ * Reports what happened to firings of a job while this instance owned the job, for meters and logs. An instance that
+ * dies may take an event with it. The group's own counts are in {@link JobStatus}.
  *
  * @param job the id of the job
  * @param firstTime the scheduled time of the first firing that the event is about, counting those that were merged into a run

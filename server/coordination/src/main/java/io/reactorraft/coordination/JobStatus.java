@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the group remembers of a job. All times are those of the log.
+ * The group's record of a job. All times are those of the log.
  *
  * @param schedule its {@link Schedule#description}
  * @param owner the instance that last took the job over; null: that instance is gone, or nobody has
@@ -43,7 +43,7 @@ public record JobStatus(
             Outcome outcome,
             @Nullable String error) {}
 
-    /** How a run has ended. */
+    /** The outcome of a run. */
     public enum Outcome {
         /** It has not ended. */
         OPEN,

@@ -1,7 +1,7 @@
 package io.reactorraft.coordination;
 
 /**
- * Who has a named leadership.
+ * The holder of a named leadership.
  *
  * @param instance the id of the instance
  * @param fence the {@link Grant#fence} of its leadership

@@ -28,7 +28,9 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The coordination as one process sees it: its session, and all that asks for something. */
+/**
+ * The implementation of {@code Coordination} for one process, with its session and the components that send requests.
+ */
 final class LocalCoordination implements Coordination, OnBackend {
 
     /** A shorter session would not outlast an election. */

@@ -13,7 +13,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** The door through which the client of a server gets its {@link Coordination}. Not for applications. */
+/** The entry point through which the client of a server gets its {@link Coordination}. Not for applications. */
 public final class RemoteCoordination {
     /** Time without a heartbeat until a process counts as gone, unless the application sets another. */
     public static final Duration SESSION_TIME = Limits.DEFAULT_SESSION_TIME;

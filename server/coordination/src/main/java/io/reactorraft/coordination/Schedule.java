@@ -5,7 +5,10 @@ import java.time.Instant;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** When a {@link Job} fires. Times count in whole milliseconds. The methods must not block, and answer the same on every instance. */
+/**
+ * The times at which a {@link Job} fires. Times count in whole milliseconds. The methods must not block, and answer the
+ * same on every instance.
+ */
 public interface Schedule {
 
     /** The first firing later than {@code after}; null: there is none. */

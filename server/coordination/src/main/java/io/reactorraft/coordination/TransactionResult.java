@@ -1,7 +1,7 @@
 package io.reactorraft.coordination;
 
 /**
- * What came of a {@link Transaction}.
+ * The result of a {@link Transaction}.
  *
  * @param applied whether all conditions held, and so all changes were made
  * @param revision the latest revision afterwards. Each changed key has a revision of its own, which may be lower. If a condition failed:

@@ -6,7 +6,7 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** Where the jar begins. */
+/** The main class of the server's jar. */
 public final class RaftServer {
 
     private RaftServer() {}

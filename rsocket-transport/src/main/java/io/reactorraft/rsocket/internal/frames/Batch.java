@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one payload of the message channel holds: messages one after another, each after its length as a varint.
+ * Encodes and decodes one payload of the message channel: messages one after another, each after its length as a
+ * varint.
  *
  * <p>Under load dozens of messages wait whenever the socket takes more, and what a payload costs does not depend on how
  * much is in it.

@@ -9,9 +9,9 @@ import java.util.zip.CRC32C;
 import reactor.core.publisher.Flux;
 
 /**
- * What one payload of a snapshot holds: its number, a checksum, and buffers, each after its length in four bytes, so that
- * they are given to the receiver as they were emitted. Small buffers travel together; a large one travels in pieces, one
- * a chunk, so that what is under way is bounded whatever the size of a buffer.
+ * One payload of a snapshot transfer. It holds its number, a checksum, and buffers. Each buffer follows its length in
+ * four bytes, so that the receiver gets the buffers as they were emitted. Small buffers travel together; a large one
+ * travels in pieces, one a chunk, so that what is under way is bounded whatever the size of a buffer.
  *
  * @param number from 0, without a gap; that of the last one, which is empty, is how many there were
  * @param last whether nothing comes after it
@@ -120,7 +120,7 @@ public record Chunk(long number, boolean last, List<Piece> pieces) {
         return new HostilePeerException(HostilePeerException.Kind.PAYLOAD, "sent a chunk " + how);
     }
 
-    /** How much is in the chunk that is being filled. One for each subscription. */
+    /** Counts the bytes and buffers of the chunk that is being filled. One for each subscription. */
     private static final class Filling {
         private int bytes;
         private int buffers;

@@ -5,7 +5,8 @@ import io.reactorraft.rsocket.internal.tls.TlsReasons;
 import javax.net.ssl.SSLException;
 
 /**
- * What came over a connection is not what a member sends. The connection is closed; other peers notice nothing.
+ * Signals that a connection has delivered data that no member would send. The connection is closed; other peers notice
+ * nothing.
  *
  * <p>Carries no stack trace: it tells of the other side, and anybody who can connect may cause any number of them.
  */

@@ -81,7 +81,7 @@ public final class KeepAlive {
     }
 
     private void checkSilence(Duration longest) {
-        if (!begun) { // the first look comes at once, perhaps before the SETUP frame has left
+        if (!begun) { // the first check comes at once, perhaps before the SETUP frame has left
             begun = true;
             return;
         }

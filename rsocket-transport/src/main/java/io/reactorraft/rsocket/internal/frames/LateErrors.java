@@ -6,8 +6,9 @@ import org.slf4j.LoggerFactory;
 import reactor.util.context.Context;
 
 /**
- * A stream may end by a timeout or a cancel at the very moment its connection does. RSocket then has an error nobody
- * waits for any more, which Reactor would log as one that was lost; here it only repeats what is known already.
+ * Keeps Reactor from logging an error that arrives after its stream has ended. A stream may time out or be cancelled at
+ * the moment when its connection ends. RSocket then has an error without a subscriber, which Reactor would log as
+ * dropped although it brings no news.
  */
 public final class LateErrors {
 

@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection is for. The metadata of its SETUP frame is the {@link #code}, one byte; the data is a {@link Hello}.
+ * The kind of traffic that a connection carries. The metadata of its SETUP frame is the {@link #code}, one byte; the
+ * data is a {@link Hello}.
  *
  * <p>It decides what a channel on it carries, and that a new {@link #MESSAGES} connection, and only that, takes the
  * place of the same member's older one.

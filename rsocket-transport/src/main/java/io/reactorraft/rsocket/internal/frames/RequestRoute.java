@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a request goes. Its metadata is one byte of {@link Kind} and the group's id in UTF-8, so that nobody needs to
+ * The route of a request. Its metadata is one byte of {@link Kind} and the group's id in UTF-8, so that nobody needs to
  * look into the body to route it.
  */
 public record RequestRoute(Kind kind, String groupId) {
@@ -42,7 +42,7 @@ public record RequestRoute(Kind kind, String groupId) {
         return null;
     }
 
-    /** What is asked. */
+    /** The kind of request. */
     public enum Kind {
         /** The verdict on who we said we are. */
         HELLO(1),

@@ -5,8 +5,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a peer may be found: where the group says, and where the peer itself says in a handshake, since our list of
- * members may be old. The one that was used last is kept until it fails, and then the next one has its turn.
+ * The addresses of one peer. They come from the group, and also from the peer's own handshake, since this node's list
+ * of members may be old. The address that was used last is kept until it fails, and then the next address is tried.
  *
  * <p>Changed on the control loop alone; {@link #contains}, {@link #named} and {@link #current} may be called from any thread.
  */

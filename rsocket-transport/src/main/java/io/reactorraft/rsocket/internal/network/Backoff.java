@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long to wait before a peer is dialled again: doubled with every failure up to a limit, and jittered, so that a
- * group does not dial a member that comes back all at once.
+ * Computes the delay before a peer is dialled again. The delay doubles with every failure, up to a limit. It has
+ * jitter, so that the members of a group do not all dial a returning member at once.
  */
 public final class Backoff {
 

@@ -5,7 +5,10 @@ import java.net.InetAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Many systems map their own name to an address that no other machine reaches: Debian writes 127.0.1.1 into /etc/hosts. */
+/**
+ * Warns if the host name on which a node listens resolves to a loopback address. Many systems map their own name to
+ * such an address: Debian writes 127.0.1.1 into /etc/hosts.
+ */
 public final class OwnName {
 
     private OwnName() {}

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How {@code resolv.conf} completes a name.
+ * The search domains with which {@code resolv.conf} completes a name.
  *
  * @param dots a name with fewer dots is tried with the domains first
  */

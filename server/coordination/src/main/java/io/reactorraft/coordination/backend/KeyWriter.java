@@ -4,7 +4,7 @@ import io.reactorraft.coordination.store.proto.KeyTransaction;
 import io.reactorraft.coordination.store.proto.Result;
 import reactor.core.publisher.Mono;
 
-/** Where transactions go: the shared maps, or the store of the servers. Thread-safe. */
+/** Commits transactions to the shared maps, or to the store of the servers. Thread-safe. */
 public interface KeyWriter {
     /** Applied at most once. The outcome is DONE, CONDITION_FAILED or NO_SESSION, and every other refusal is an error. */
     Mono<Result> commit(KeyTransaction transaction);

@@ -5,7 +5,7 @@ import io.reactorraft.coordination.store.SortedTree;
 import java.util.List;
 
 /**
- * One step in the life of a map.
+ * One update in the stream of a map's changes.
  *
  * @param tree has at least the entries of the map after this step
  * @param changes what one transaction has changed in the map; empty if the way from the last tree to this tree is not known

@@ -14,7 +14,7 @@ import io.reactorraft.coordination.serving.ClientSessions.Session;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Translates what the state says into what clients are told. */
+/** Translates the results of the state machine into answers for clients. */
 final class ClientAnswers {
     private ClientAnswers() {}
 

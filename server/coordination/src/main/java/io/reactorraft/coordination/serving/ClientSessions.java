@@ -93,7 +93,10 @@ public interface ClientSessions {
     /** Fails with {@code NotLeader} once this replica may miss what the group does. Never completes. */
     Mono<Void> outOfTouch();
 
-    /** What can be taken. A free leadership goes to the waiting session that has the fewest, a free lock to the one that came first. */
+    /**
+     * The kind of name that a session can acquire. A free leadership goes to the waiting session that has the fewest, a
+     * free lock to the one that came first.
+     */
     enum Kind {
         LOCK,
         LEADERSHIP
@@ -125,7 +128,7 @@ public interface ClientSessions {
     record Session(String client, long caller, int requests) {}
 
     /**
-     * What became of a request.
+     * The result of a request.
      *
      * @param number if DONE: the session, the number of the heartbeat, or the fence
      */
@@ -143,7 +146,7 @@ public interface ClientSessions {
     }
 
     /**
-     * Who has a name.
+     * The holder of a lock or leadership, and the sessions that wait for it.
      *
      * @param waiting the first 100 that wait for it
      * @param waitingCount how many there are

@@ -36,7 +36,7 @@ final class GroupSessions implements ClientSessions {
 
     private static final String SILENCE =
             "this member has not caught up with a leader for " + MAX_SILENCE.toSeconds() + " s";
-    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Group group;
@@ -91,8 +91,8 @@ final class GroupSessions implements ClientSessions {
     private static Mono<Answer> outOfTouch(Group group, Workers workers) {
         Mono<Boolean> silent = Mono.error(() -> new RaftException.OutcomeUnknown(
                 SILENCE + ". The request keeps its place in the queue: repeat it on another member"));
-        return Mono.delay(LOOK_INTERVAL, workers.owner())
-                .flatMap(look ->
+        return Mono.delay(POLL_INTERVAL, workers.owner())
+                .flatMap(poll ->
                         group.read(Consistency.LINEARIZABLE, state -> true).onErrorComplete())
                 .repeat()
                 .timeout(MAX_SILENCE, silent, workers.owner())

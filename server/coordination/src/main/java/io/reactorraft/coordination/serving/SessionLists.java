@@ -49,7 +49,7 @@ public interface SessionLists {
     record HeldName(String name, Owner owner, long fence, int waitingCount) {}
 
     /**
-     * How much of the group's limits is used.
+     * The numbers of sessions and requests that count against the group's limits.
      *
      * @param idleSessions those of the sessions that neither hold a name nor wait for one
      * @param requests names that are held, and requests that wait for one

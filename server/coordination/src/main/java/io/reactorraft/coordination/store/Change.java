@@ -8,12 +8,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one key. Immutable.
+ * One change of one key, as the history keeps it and watchers receive it. Immutable.
  *
- * @param revision the store's, once it was made
- * @param value what the key was set to; null: its value was taken away
- * @param reach a watcher gets a later change of the same transaction if its prefix has fewer bytes than this. The keys that expire in one
- *     entry count as a transaction, and so do the keys that end with one session
+ * @param revision the store's revision after this change
+ * @param value the new value, or null if the key was deleted
+ * @param reach tells a watcher whether more of the transaction follows: a watcher whose prefix has fewer bytes than
+ *     this gets a later change of the same transaction. The keys that expire in one entry count as a transaction, and
+ *     so do the keys that end with one session
  */
 public record Change(
         long revision, ByteString key, @Nullable Versioned value, Cause cause, int reach) {
@@ -22,7 +23,10 @@ public record Change(
 
     private static final int DOMAIN = 2;
 
-    /** What each change costs beside its key and value: the paths of the tree that it does not share with the next. */
+    /**
+     * The bytes that a change counts beside its key and value, for the tree nodes that it does not share with the next
+     * revision.
+     */
     static final long OVERHEAD_BYTES = 512;
 
     /** A plain put or delete. */
@@ -65,7 +69,7 @@ public record Change(
         return new Change(revision, sameKey, sameValue, cause, reach);
     }
 
-    /** How much memory keeping it takes, by a rule that is the same on every replica. */
+    /** Returns the memory that this change takes in the history, estimated in the same way on every replica. */
     public long weight() {
         return OVERHEAD_BYTES + key.size() + (value == null ? 0 : value.value().size());
     }

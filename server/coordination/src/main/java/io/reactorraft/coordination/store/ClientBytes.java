@@ -10,7 +10,7 @@ public final class ClientBytes {
 
     private static final long MAX_BYTES = 128L << 20;
 
-    /** Enough for some of the largest events, however small the heap is. */
+    /** The lowest limit, which has room for a few of the largest events however small the heap is. */
     private static final long LEAST = 16L << 20;
 
     private static final int HEAP_TO_CLIENTS = 8;
@@ -18,12 +18,12 @@ public final class ClientBytes {
     private final long limit;
     private final AtomicLong taken = new AtomicLong();
 
-    /** With room for so many bytes. */
+    /** Creates a counter with this limit in bytes. */
     public ClientBytes(long limit) {
         this.limit = limit;
     }
 
-    /** An eighth of the heap, and 128 MiB at most. */
+    /** Creates a counter whose limit is an eighth of the heap, but between 16 and 128 MiB. */
     public static ClientBytes ofProcess() {
         return new ClientBytes(
                 Math.min(MAX_BYTES, Math.max(LEAST, Runtime.getRuntime().maxMemory() / HEAP_TO_CLIENTS)));
@@ -41,24 +41,24 @@ public final class ClientBytes {
         return taken.get() > limit;
     }
 
-    /** What one request, connection or watch takes. Close it when that ends, however it ends. */
+    /** Opens a share for one request, connection or watch. The caller must close the share, also after a failure. */
     public Share share() {
         return new Share();
     }
 
-    /** Owned by one client. Once closed, it takes nothing. */
+    /** The bytes that one request, connection or watch has reserved. A closed share counts nothing. */
     public final class Share implements AutoCloseable {
         private long mine;
         private boolean closed;
 
         private Share() {}
 
-        /** Takes more, if there is room. */
+        /** Reserves the bytes if there is room, and returns whether there was. */
         public boolean take(long bytes) {
             return take(bytes, limit);
         }
 
-        /** The same for events, which can wait: they leave half of the room to requests. */
+        /** Reserves bytes for an event. Events can wait, so they leave half of the limit to requests. */
         public boolean takeForEvent(long bytes) {
             return take(bytes, limit / 2);
         }
@@ -72,7 +72,7 @@ public final class ClientBytes {
             return true;
         }
 
-        /** Counts what is there already, or with a negative number what is there no more. */
+        /** Counts bytes that are already allocated, regardless of the limit. A negative number releases bytes. */
         public synchronized void add(long bytes) {
             if (!closed) {
                 mine += bytes;
@@ -84,7 +84,7 @@ public final class ClientBytes {
             return mine;
         }
 
-        /** Gives all of it back, and may take again. */
+        /** Releases all bytes of this share, which stays usable. */
         public synchronized void clear() {
             taken.addAndGet(-mine);
             mine = 0;

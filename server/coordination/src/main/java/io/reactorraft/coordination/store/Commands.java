@@ -15,8 +15,8 @@ import io.reactorraft.coordination.store.proto.SettingsChange;
 import java.util.Collection;
 
 /**
- * Makes the commands that may be proposed. Limits are checked here, before anything reaches the log: what is in the log
- * is applied.
+ * Builds the commands of the {@link KeyValueStore}. Limits are checked here, before a command is proposed, because a
+ * command that is in the log will be applied.
  */
 public final class Commands {
 
@@ -67,7 +67,7 @@ public final class Commands {
                 .build();
     }
 
-    /** The same change, to be made once however often it is proposed; the key is that of {@link IdempotencyKey}. */
+    /** Adds an {@link IdempotencyKey} to the change, so that it is applied once however often it is proposed. */
     public static Command once(ByteString idempotencyKey, Command change) {
         return change.toBuilder().setIdempotencyKey(idempotencyKey).build();
     }
@@ -97,12 +97,14 @@ public final class Commands {
                 .build();
     }
 
-    /** Sets what the store depends on; {@link StoreSettings#refusal} tells beforehand what would come of it. */
+    /**
+     * Changes the store's settings. {@link StoreSettings#refusal} says in advance whether the change would be refused.
+     */
     public static Command set(SettingsChange change) {
         return Command.newBuilder().setSettings(change).build();
     }
 
-    /** Every replica notes its hash, to be asked for by {@link KeyValueStore#hashReport}. */
+    /** Makes every replica record its hash, which {@link KeyValueStore#hashReport} then returns. */
     public static Command requestHashes() {
         return Command.newBuilder()
                 .setHashRequest(HashRequest.getDefaultInstance())

@@ -12,7 +12,10 @@ import java.nio.ByteOrder;
  */
 public final class Digest {
 
-    /** Odd, and half of their bits set: multiplying by them spreads each bit over all higher ones. */
+    /**
+     * Both multipliers are odd and have about half of their bits set, so a multiplication spreads each bit over all
+     * higher bits.
+     */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     private static final long SPREAD_AGAIN = 0xD6E8FEB86659FD93L;
@@ -21,7 +24,10 @@ public final class Digest {
 
     private Digest() {}
 
-    /** Begins a hash; things of different kinds get different domains, lest one passes for the other. */
+    /**
+     * Begins a hash. Each kind of value has its own domain, so that equal fields of different kinds give different
+     * hashes.
+     */
     public static Digest of(int domain) {
         return new Digest().add(domain);
     }
@@ -41,7 +47,7 @@ public final class Digest {
 
     private Digest add(ByteBuffer bytes) {
         bytes.order(ByteOrder.LITTLE_ENDIAN);
-        add(bytes.remaining()); // so that moving a boundary is a difference
+        add(bytes.remaining()); // the length makes ("ab", "c") differ from ("a", "bc")
         while (bytes.remaining() >= Long.BYTES) {
             state = Long.rotateLeft((state ^ bytes.getLong()) * SPREAD, 29) * SPREAD_AGAIN;
         }

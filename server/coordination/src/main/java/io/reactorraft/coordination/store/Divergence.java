@@ -3,10 +3,11 @@ package io.reactorraft.coordination.store;
 import java.util.List;
 
 /**
- * Replicas that should be equal were not.
+ * Reports that replicas had different states at the same index.
  *
- * @param index of the entry at which their states were compared
- * @param members those that differ from most; all of them where no state has a majority
+ * @param index the index of the entry at which the states were compared
+ * @param members the members that differ from the majority of the reports, or all that reported if no state has a
+ *     majority
  */
 public record Divergence(long index, List<String> members) {
 

@@ -11,10 +11,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds replicas that went apart. An entry of the log has each note the hash of its state at that very index; each then
- * reports what it noted, by an entry too, so that all learn of all and agree on who differs.
+ * Detects replicas whose states have diverged. A log entry makes each replica record the hash of its state at that
+ * index. Each replica then reports its hash in another entry, so all replicas see all reports and agree on which
+ * members differ.
  *
- * <p>What is noted is this replica's own; the reports are replicated, and bounded by {@value #MAX_REPORTS}.
+ * <p>The recorded hash is local. The reports are replicated, and at most {@value #MAX_REPORTS} are kept.
+ * {@link KeyValueStore} calls this class on the apply thread.
  */
 final class Hashes {
 
@@ -27,7 +29,7 @@ final class Hashes {
     private long noted;
     private volatile @Nullable Divergence standing;
 
-    /** Asked for by the entry at this index, where the state has this hash. */
+    /** Begins a comparison, and records this replica's hash at the index of the request. */
     void requested(long index, long stateHash) {
         reports = HashReports.newBuilder().setIndex(index).build();
         noted = stateHash;
@@ -42,7 +44,10 @@ final class Hashes {
         }
     }
 
-    /** What was found stands, for each who differed, until it is found equal to others, which a new copy of the state makes them. */
+    /**
+     * Updates the divergence. Without a new divergence, a member stays listed until it reports the same hash as other
+     * members, as it does after it has received a new copy of the state.
+     */
     private void judge() {
         Divergence found = compared();
         Divergence before = standing;
@@ -67,7 +72,10 @@ final class Hashes {
         return reports;
     }
 
-    /** What this replica noted when an entry last asked; null where none did, or a snapshot came since. */
+    /**
+     * Returns the command that reports this replica's hash. Returns null if no hash was requested, or if a snapshot was
+     * loaded since.
+     */
     @Nullable
     Command report(String member) {
         return noted == 0 ? null : Commands.hashReport(member, reports.getIndex(), noted);
@@ -81,7 +89,7 @@ final class Hashes {
         return digest.value();
     }
 
-    /** Who was found to differ; null: nobody. Any thread. */
+    /** Returns the members that were found to differ, or null if there are none. Any thread. */
     @Nullable
     Divergence divergence() {
         return standing;

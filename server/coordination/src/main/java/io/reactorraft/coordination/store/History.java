@@ -4,31 +4,35 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest changes, each with the tree that it led to: so a read at an old revision is a read, and a watch resumes by
- * walking on. Forgets from the oldest on, as {@link #trim} is told. A transaction appears whole, and is forgotten whole.
+ * A ring buffer of the store's latest changes, each with the tree that resulted from it. A read at an old revision uses
+ * that tree, and a watch resumes by reading the following changes. {@link #trim} drops the oldest changes. A
+ * transaction becomes visible as a whole, and is dropped as a whole.
  *
- * <p>Changed on the apply thread alone; {@link #at} may be asked on any.
+ * <p>Only the apply thread changes the history. Any thread may call {@link #at}.
  */
 final class History implements KeyTable.Journal {
 
-    /** Stands for the latest revision while a snapshot is loaded in place of what was there. */
+    /** The result of {@link #settled} while a snapshot is replacing the state. */
     static final long LOADING = -1;
 
     private static final int LEAST_SLOTS = 16;
 
-    /** A change, the hash of its value or 0, and the tree as it left it. */
+    /** A change, the hash of its value (0 for a delete), and the tree after the change. */
     record Moment(Change change, long valueHash, SortedTree tree) {}
 
     private volatile AtomicReferenceArray<@Nullable Moment> slots = new AtomicReferenceArray<>(LEAST_SLOTS);
     private volatile long compacted;
     private volatile long last;
-    private volatile int loads; // odd while one is under way
+    private volatile int loads; // odd while a snapshot is being loaded
     private long added; // above last only while a transaction is being added
     private long bytes;
     private SortedTree oldest = SortedTree.empty();
     private long hash;
 
-    /** The change of this revision and what it led to; null where it is forgotten, or not yet made. Any thread. */
+    /**
+     * Returns the change and the tree of this revision, or null if the revision is compacted or does not exist yet. Any
+     * thread.
+     */
     @Nullable
     Moment at(long revision) {
         AtomicReferenceArray<@Nullable Moment> now = slots;
@@ -36,25 +40,31 @@ final class History implements KeyTable.Journal {
         return found != null && found.change().revision() == revision ? found : null;
     }
 
-    /** The latest revision; whoever asks {@link #at} for one up to it, and gets none, comes too late. Any thread. */
+    /**
+     * Returns the latest revision. If {@link #at} then returns null for a revision up to this one, that revision is
+     * compacted. Any thread.
+     */
     long last() {
         return last;
     }
 
-    /** The same, but {@link #LOADING} while a snapshot is loaded: what is there then is neither old nor new. Any thread. */
+    /**
+     * Returns the latest revision, or {@link #LOADING} while a snapshot is being loaded and the state is incomplete.
+     * Any thread.
+     */
     long settled() {
         int before = loads;
         long latest = last;
         return before % 2 == 0 && before == loads ? latest : LOADING;
     }
 
-    /** Rises when a snapshot begins to take the place of what was there, and when it has. Any thread. */
+    /** Returns a counter that rises when the loading of a snapshot begins, and again when it ends. Any thread. */
     int loads() {
         return loads;
     }
 
     void loadBegins() {
-        loads = (loads | 1); // one that failed did not end
+        loads = (loads | 1); // the counter is still odd after a load that failed
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply thread changes it
@@ -81,7 +91,7 @@ final class History implements KeyTable.Journal {
         return (int) (added - compacted);
     }
 
-    /** Begins anew: nothing is known before this revision, when the tree had this hash. */
+    /** Empties the history, which then begins at this revision with this tree. */
     void reset(long revision, SortedTree tree, long treeHash) {
         slots = new AtomicReferenceArray<>(LEAST_SLOTS);
         compacted = revision;
@@ -92,7 +102,7 @@ final class History implements KeyTable.Journal {
         bytes = 0;
     }
 
-    /** Counts on from so much further; nothing of the way there is kept. */
+    /** Advances the revision without any changes. The history must be empty. */
     void skip(long revisions) {
         if (size() > 0) {
             throw new IllegalStateException(size() + " changes are kept");
@@ -191,7 +201,10 @@ final class History implements KeyTable.Journal {
         }
     }
 
-    /** All that is kept, in order; a copy of references, since what is forgotten next must not go missing in it. */
+    /**
+     * Returns all kept changes in order. The array is a copy, so a later compaction does not affect a snapshot that is
+     * being written.
+     */
     Change[] capture() {
         Change[] captured = new Change[size()];
         for (int i = 0; i < captured.length; i++) {

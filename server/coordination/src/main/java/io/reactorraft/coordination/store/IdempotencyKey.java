@@ -5,18 +5,27 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** A UUID that a client gave a change, so that a retry of it is known as one. */
+/**
+ * Parses idempotency keys. Such a key is a UUID that a client attaches to a change, so that the store recognises a
+ * retry.
+ */
 public final class IdempotencyKey {
 
     private static final int TIME_ORDERED = 7;
     private static final int TIME_SHIFT = 16;
 
-    /** {@link UUID#fromString} takes groups of other lengths too, cuts them off, and so makes one key of two texts. */
+    /**
+     * The strict form of a UUID. {@link UUID#fromString} also accepts groups of other lengths and truncates them, so
+     * two texts could give the same key.
+     */
     private static final Pattern FORM = Pattern.compile("[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}");
 
     private IdempotencyKey() {}
 
-    /** The 16 bytes of a UUID, as commands carry them; an {@link IllegalArgumentException} where the text is none. */
+    /**
+     * Returns the 16 bytes of a UUID, as commands carry them. Throws an {@link IllegalArgumentException} if the text is
+     * not a UUID.
+     */
     public static ByteString parse(String text) {
         String trimmed = text.trim();
         String bare = trimmed.length() > 1 && trimmed.startsWith("\"") && trimmed.endsWith("\"")

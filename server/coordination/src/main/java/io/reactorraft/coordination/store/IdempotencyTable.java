@@ -12,20 +12,26 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers a retry with what the first attempt came to. A result is remembered for a window of the log's time, never less,
- * and a full table refuses new keys. They are forgotten in the order in which they came, and no more than {@value
- * #MAX_FORGOTTEN} an entry: one whose key is ahead of the log's time keeps those behind it a little longer, and so does a
- * pause, or a shorter window, that makes many too old at once.
+ * Remembers the results of changes by their idempotency keys, so that a retry gets the first result and is not applied
+ * again. A result is kept for at least one window of the log's time. A full table therefore refuses new keys instead of
+ * dropping old ones.
  *
- * <p>Behind the window a key of its own time (UUID version 7) is told from a new one: it is older than the window, or no
- * younger than something forgotten, which holds even if the window was changed in between. So nothing is applied twice,
- * however late it comes. Other UUIDs have no time, and are new once forgotten.
+ * <p>Results are forgotten in the order of their arrival, at most {@value #MAX_FORGOTTEN} for each entry. So a result
+ * may stay longer: behind a key whose time is ahead of the log's time, or when a pause or a shorter window makes many
+ * results expire at once.
  *
- * <p>Apply thread only, but for {@link #size}; a function of the log alone.
+ * <p>A UUID of version 7 contains its creation time. An unknown key of this kind is refused if it is older than the
+ * window, or not newer than a forgotten result. The second rule holds even if the window was changed. So such a change
+ * is not applied twice, however late its retry comes. Other UUIDs count as new once they are forgotten.
+ *
+ * <p>The table depends only on the log. Only the apply thread may use it, except for {@link #size}.
  */
 final class IdempotencyTable {
 
-    /** By one entry, which adds one at most: more than enough to keep up, too few to be felt. Replicas must agree on it. */
+    /**
+     * The most results that one entry removes. An entry adds at most one result, so this keeps up without a noticeable
+     * pause. Replicas must agree on the value.
+     */
     static final int MAX_FORGOTTEN = 100;
 
     private static final int REMEMBERED_DOMAIN = 4;
@@ -44,7 +50,7 @@ final class IdempotencyTable {
         return results.captured();
     }
 
-    /** The latest time of anything forgotten; -1: nothing was. */
+    /** Returns the latest time of any forgotten result, or -1 if none was forgotten. */
     long forgottenUntilMillis() {
         return forgottenUntilMillis;
     }
@@ -59,7 +65,9 @@ final class IdempotencyTable {
         hash = 0;
     }
 
-    /** The log has come to {@code now} with one more entry: forgets of what is older than the window. */
+    /**
+     * Forgets results that are older than the window. It is called once for each command, with the time of its entry.
+     */
     void forget(long now, long windowMillis) {
         for (int forgotten = 0; forgotten < MAX_FORGOTTEN && isOldestOver(now, windowMillis); forgotten++) {
             Remembered oldest = results.removeOldest();
@@ -72,7 +80,7 @@ final class IdempotencyTable {
         return size() > 0 && results.oldestMillis() + windowMillis < now;
     }
 
-    /** What to answer instead of applying the command, as of {@code now}; null: apply it. */
+    /** Returns the remembered result or a refusal, or null if the command is to be applied. */
     @Nullable
     Result answer(Command command, long now, long windowMillis, long maxRemembered) {
         Remembered known = results.find(command.getIdempotencyKey());
@@ -88,7 +96,7 @@ final class IdempotencyTable {
         if (made > now + windowMillis) {
             return refused(Outcome.IDEMPOTENCY_KEY_AHEAD); // it would have to be remembered for too long
         }
-        // Those that are still to be forgotten keep nobody out: more of them go with each entry than come.
+        // Expired results do not make the table full, because each entry removes more of them than it adds.
         boolean full = size() >= maxRemembered && !isOldestOver(now, windowMillis);
         return full ? refused(Outcome.IDEMPOTENCY_TABLE_FULL) : null;
     }
@@ -128,7 +136,7 @@ final class IdempotencyTable {
         return results.find(key) != null;
     }
 
-    /** Adds what is not known yet, behind all else. */
+    /** Appends a result whose key is not in the table. */
     void add(Remembered remembered) {
         results.add(remembered);
         hash += hash(remembered);
@@ -153,7 +161,7 @@ final class IdempotencyTable {
                 .add(result.getIndex());
     }
 
-    /** Equal for the same change under the same condition, so that a key that is used again for another is found out. */
+    /** Hashes the change and its condition, to detect an idempotency key that is reused for a different change. */
     static long fingerprint(Command command) {
         Digest digest =
                 Digest.of(FINGERPRINT_DOMAIN).add(command.getChangeCase().getNumber());

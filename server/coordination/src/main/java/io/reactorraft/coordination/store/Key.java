@@ -9,10 +9,13 @@ public record Key(ByteString bytes) {
 
     public static final int MAX_BYTES = 1024;
 
-    /** Every range tells the revision of the store, and this one is most likely empty. */
+    /**
+     * A prefix for reading only the store's revision. Every range reports the revision, and this range is most likely
+     * empty.
+     */
     public static final String UNUSED_PREFIX = "reactor-raft/probe/";
 
-    /** The key of these bytes. An {@link IllegalArgumentException} says why they are none. */
+    /** Throws an {@link IllegalArgumentException} with the reason if the bytes are not a valid key. */
     public Key {
         if (bytes.isEmpty()) {
             throw new IllegalArgumentException("a key must not be empty");
@@ -46,7 +49,10 @@ public record Key(ByteString bytes) {
         return bytes;
     }
 
-    /** UTF-8 has no half of a surrogate pair, and would silently take a question mark for it. */
+    /**
+     * Encodes the text, and refuses an unpaired surrogate, which the encoder would silently replace with a question
+     * mark.
+     */
     public static ByteString encoded(String text, String what) {
         ByteString bytes = ByteString.copyFromUtf8(text);
         if (!bytes.toStringUtf8().equals(text)) {

@@ -26,7 +26,9 @@ public final class KeyTable {
         /** The revision for the change that is added next. */
         long nextRevision(boolean isDelete);
 
-        /** Nobody may be shown the change before a change that {@link Change#endsTransaction} has been added. */
+        /**
+         * Records a change. Readers must not see it until a change that {@link Change#endsTransaction} has been added.
+         */
         void add(Change change, SortedTree after);
     }
 
@@ -39,7 +41,7 @@ public final class KeyTable {
         return tree;
     }
 
-    /** What counts against the quota. Any thread. */
+    /** Returns the bytes that count against the quota. Any thread. */
     public long bytes() {
         return tree.bytes();
     }
@@ -59,7 +61,10 @@ public final class KeyTable {
         return result;
     }
 
-    /** Deletes as many due keys as a transaction may change, so that other commands get their turn. Answers how many. */
+    /**
+     * Deletes expired keys, and returns their number. One call deletes no more keys than a transaction may change, so
+     * that other commands get their turn.
+     */
     public int expire(long nowMillis) {
         List<ByteString> due = lifetimes.due(nowMillis, Transactions.MAX_CHANGES);
         makeTogether(due.stream().map(Edit::delete).toList(), Cause.EXPIRED);
@@ -76,7 +81,10 @@ public final class KeyTable {
         lifetimes.sessions().forEach(this::endSession);
     }
 
-    /** No key lives for longer than its time to live from now on. This goes through all keys, which is slow and rare. */
+    /**
+     * Shortens deadlines after the log's time was set back, so that no key has more than its time to live left. This
+     * scans all keys, which is slow but rare.
+     */
     public void timeSetBack(long nowMillis) {
         for (StoredLifetime each : captureLifetimes()) {
             if (each.getSession() == 0 && each.getDeadlineMillis() > nowMillis + each.getTtlMillis()) {
@@ -137,7 +145,7 @@ public final class KeyTable {
         }
     }
 
-    /** The value and its revision stay, so the journal is not told. */
+    /** Changes only the lifetime. The value and its revision stay, so the journal is not told. */
     private void setLifetime(ByteString key, Lifetime lifetime) {
         Versioned value = tree.get(key.toByteArray());
         if (value == null) {
@@ -148,7 +156,7 @@ public final class KeyTable {
         }
     }
 
-    /** By the time of the log, or {@link #NO_DEADLINE}. Any thread. */
+    /** Returns the earliest deadline, in the time of the log, or {@link #NO_DEADLINE}. Any thread. */
     public long firstDeadlineMillis() {
         return lifetimes.firstDeadlineMillis();
     }
@@ -158,7 +166,7 @@ public final class KeyTable {
         return lifetimes.size();
     }
 
-    /** 0 if no key has a lifetime. */
+    /** Returns the hash of all lifetimes, which is 0 if no key has a lifetime. */
     public long lifetimeHash() {
         return lifetimes.hash();
     }

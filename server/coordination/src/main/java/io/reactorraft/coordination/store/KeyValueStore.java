@@ -26,12 +26,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The replicated store: keys with values, and a revision that counts changes. Whatever does not come about, a condition
- * that fails or a full store, is a result like any other, for it must come out alike on every replica.
+ * The state machine of the server's key-value store: keys with values, and a revision that counts the changes. A failed
+ * condition or a full store is an ordinary result, because the outcome must be the same on every replica.
  *
- * <p>Lives on the node's apply thread, as {@link StateMachine} says; {@link #view} and {@link #settings} too, so ask them
- * through {@link io.reactorraft.RaftNode#read}. What they answer is immutable and may leave that thread. What may be asked
- * on any thread says so.
+ * <p>Like every {@link StateMachine}, the store belongs to the node's apply thread, unless a method says "Any thread".
+ * So call {@link #view} through {@link io.reactorraft.RaftNode#read}. The view is immutable, and may be passed to other
+ * threads.
  */
 public final class KeyValueStore implements StateMachine<Command, Result> {
 
@@ -63,7 +63,10 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         this.hashOfParts = hashOfParts;
     }
 
-    /** Is told, on the apply thread, that {@link #history} went on; it must be quick. Set before the node starts. */
+    /**
+     * Sets the listener that is called on the apply thread when the {@link #history} has advanced. The listener must be
+     * quick. Set it before the node starts.
+     */
     void onChange(Runnable told) {
         listener = told;
     }
@@ -79,7 +82,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         changed();
     }
 
-    /** By the time of the log, or {@link KeyTable#NO_DEADLINE}. Any thread. */
+    /** Returns the earliest deadline of a key, in the time of the log, or {@link KeyTable#NO_DEADLINE}. Any thread. */
     public long firstDeadlineMillis() {
         return keys.firstDeadlineMillis();
     }
@@ -89,21 +92,21 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         return history;
     }
 
-    /** The store as it is. */
+    /** Returns the store at its latest revision. */
     public StoreView view() {
         return new StoreView(history.last(), keys.tree());
     }
 
     /**
-     * The store as it was; a {@link RevisionException} where that revision is forgotten, or not yet made. A revision inside a
-     * transaction stands for the end of the transaction.
+     * Returns the store at this revision. A revision inside a transaction means the end of the transaction. Throws a
+     * {@link RevisionException} if the revision is compacted or does not exist yet.
      */
     public StoreView view(long revision) {
         long end = history.endOfTransaction(revision);
         return new StoreView(end, history.treeAt(end));
     }
 
-    /** What applying depends on. Any thread. */
+    /** Returns the replicated settings. Any thread. */
     public Settings settings() {
         return settings;
     }
@@ -118,7 +121,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         return history.compacted();
     }
 
-    /** What counts against the quota. Any thread. */
+    /** Returns the bytes that count against the quota. Any thread. */
     public long bytes() {
         return keys.bytes();
     }
@@ -138,12 +141,15 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         return writers.size();
     }
 
-    /** Whose state was found to differ from that of others; null: nobody's. Any thread. */
+    /** Returns the members whose state was found to differ, or null if there are none. Any thread. */
     public @Nullable Divergence divergence() {
         return hashes.divergence();
     }
 
-    /** What this replica noted when an entry last asked for its hash; null: nothing since it started. */
+    /**
+     * Returns the command that reports this replica's hash, or null if no hash was requested since the start or the
+     * last restore.
+     */
     public @Nullable Command hashReport(String member) {
         return hashes.report(member);
     }
@@ -206,7 +212,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
                 hashes.reported(command.getHashReport());
                 yield done(entry).build();
             }
-            // Not Rejected: another replica may know it, and then the two would differ from here on.
+            // Halt instead of rejecting: a replica that knows the command would apply it, and the two would differ.
             default ->
                 throw new IllegalStateException("the entry at index " + entry.index()
                         + " is a command that this version does not know: run the version of the other members");
@@ -224,7 +230,10 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         idempotency.setBack(time.toEpochMilli(), settings.getIdempotencyWindowMillis());
     }
 
-    /** A change that may be a retry: known ones are answered before their conditions are looked at. */
+    /**
+     * Applies a change that has an idempotency key. A retry gets its first result, and its conditions are not checked
+     * again.
+     */
     private Result once(Committed<Command> entry, long now) {
         Result answer = idempotency.answer(
                 entry.command(), now, settings.getIdempotencyWindowMillis(), StoreSettings.maxRemembered(settings));
@@ -232,7 +241,7 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
             return answer;
         }
         Result result = change(entry, entry.command());
-        if (result.getOutcome() != Outcome.OVER_QUOTA) { // nothing came of it, and it is worth another try
+        if (result.getOutcome() != Outcome.OVER_QUOTA) { // a full store changed nothing, and a retry may succeed
             idempotency.remember(entry.command(), result, now);
         }
         return result;
@@ -346,7 +355,10 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
         return false;
     }
 
-    /** Discards first, so that no two states are in memory; one that is damaged leaves a store that is not to be used. */
+    /**
+     * Replaces the state. The old state is discarded first, so that two states are never in memory. After a damaged
+     * snapshot, the store must not be used.
+     */
     @Override
     public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
         return Mono.defer(() -> {
@@ -368,8 +380,9 @@ public final class KeyValueStore implements StateMachine<Command, Result> {
     }
 
     /**
-     * Has what was restored be the beginning of another time line: whoever saw revisions that are not in it sees none of
-     * them again, because they go on so much further, and all before counts as compacted. Before any node has the store.
+     * Prepares a restored backup for a new cluster. Clients may have seen revisions that the backup lacks. To avoid
+     * reusing those, the revision advances by the given amount, and all earlier revisions count as compacted. Call this
+     * before a node uses the store.
      */
     public void leap(long revisions) {
         keys.endAllSessions(); // a backup has no sessions, so nothing else would ever end their keys

@@ -4,7 +4,7 @@ import io.reactorraft.coordination.store.proto.StoredLifetime;
 import java.nio.ByteBuffer;
 
 /**
- * When a key ends by itself: with a session, or else at a deadline.
+ * The lifetime of a key that ends by itself, either with a session or at a deadline.
  *
  * @param session 0: the key has a deadline
  * @param deadlineMillis by the time of the log

@@ -8,7 +8,10 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Finds the keys that are due, and the keys of a session. Apply thread only, unless a method says otherwise. */
+/**
+ * An index of the keys that have a lifetime, with which {@link KeyTable} finds expired keys and the keys of a session
+ * without a scan. Apply thread only, unless a method says otherwise.
+ */
 final class Lifetimes {
 
     private static final int DOMAIN = 9;

@@ -1,6 +1,6 @@
 package io.reactorraft.coordination.store;
 
-/** What a transaction needs to know of sessions and locks. It is asked on the apply thread, while the transaction is applied. */
+/** Lets a transaction check sessions and locks. It is asked on the apply thread, while the transaction is applied. */
 public interface Owners {
     /** For a store without a coordination beside it. */
     Owners NONE = new Owners() {

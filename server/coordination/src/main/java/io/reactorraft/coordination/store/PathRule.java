@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class PathRule {
     private PathRule() {}
 
-    /** What is wrong with a path that is not empty, as the end of a sentence that begins with "must not". Null: nothing. */
+    /** Returns the fault of a non-empty path as the words that follow "must not", or null if the path is valid. */
     public static @Nullable String faultOf(String path) {
         String fault = faultOfBeginning(path);
         if (fault != null) {

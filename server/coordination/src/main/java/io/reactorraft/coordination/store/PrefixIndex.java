@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Finds the watchers under whose prefix a key is, at a cost that does not depend on how many others there are. */
+/**
+ * Finds the watchers whose prefix matches a key, at a cost that does not depend on the number of other watchers. It
+ * makes one lookup for each prefix length in use. Only the worker of {@link Watches} uses it.
+ */
 final class PrefixIndex {
 
     private final Map<ByteString, Set<Watcher>> byPrefix = new HashMap<>();
@@ -37,7 +40,7 @@ final class PrefixIndex {
                 watcher.prefix().size(), (length, count) -> count == 1 ? null : Integer.valueOf(count - 1));
     }
 
-    /** Those whose prefix the key begins with; a copy. */
+    /** Returns a new list of the watchers whose prefix matches the key. */
     List<Watcher> under(ByteString key) {
         List<Watcher> found = new ArrayList<>();
         for (int length : prefixesOfLength.headMap(key.size(), true).keySet()) {
@@ -49,7 +52,7 @@ final class PrefixIndex {
         return found;
     }
 
-    /** All of them; a copy. */
+    /** Returns a new list of all watchers. */
     List<Watcher> all() {
         List<Watcher> found = new ArrayList<>();
         byPrefix.values().forEach(found::addAll);

@@ -14,26 +14,33 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Results in the order in which they were added, and found by their keys. There may be millions, so they are numbers side by
- * side and no objects: {@value #WORDS} of 8 bytes each, and at most 11 bytes to find them by.
+ * The storage of the {@link IdempotencyTable}: a queue of results, with a hash index by idempotency key. There may be
+ * millions of results, so they are packed into arrays instead of objects. Each takes {@value #WORDS} words of 8 bytes,
+ * and at most 11 bytes in the index.
  *
- * <p>What was added never changes, so what was captured can be read by any thread while this goes on. Apply thread only, but
- * for {@link #size}.
+ * <p>A stored result never changes, so any thread can read a capture while more results are added. Otherwise only the
+ * apply thread may use this class, except for {@link #size}.
  */
 final class RememberedResults {
 
-    /** Key (two), fingerprint, time, revision, index; term, count and outcome share one. */
+    /**
+     * The words of one result: two for the key, one each for fingerprint, time, revision and index, and one for term,
+     * count and outcome together.
+     */
     private static final int WORDS = 7;
 
     private static final int TIME = 3;
     private static final int CHUNK = 1024;
 
-    /** Each grows for itself, so that no growth is long enough to be felt. */
+    /** The index has this many hash tables. Each grows separately, so that no rehash causes a noticeable pause. */
     private static final int SHARDS = 256;
 
     private static final int SMALLEST_SHARD = 16;
 
-    /** Numbers of results are kept modulo this; more than there ever are at once. */
+    /**
+     * The index stores the sequence number of a result modulo this value, which exceeds the number of results at any
+     * time.
+     */
     private static final long NUMBERS = 1L << 30;
 
     private static final int OUTCOME_BITS = 5;
@@ -46,12 +53,12 @@ final class RememberedResults {
     private final List<long[]> chunks = new ArrayList<>();
     private final int[][] shards = new int[SHARDS][SMALLEST_SHARD];
     private final int[] used = new int[SHARDS];
-    private final long seed = new SplittableRandom().nextLong(); // nobody can choose keys that get in each other's way
+    private final long seed = new SplittableRandom().nextLong(); // so that clients cannot choose keys that collide
     private long first;
     private long end;
     private volatile int size;
 
-    /** As it was at one moment. */
+    /** The results at one moment, for a snapshot. */
     record Captured(List<long[]> chunks, int skipped, int size) {
 
         Iterator<Remembered> oldestFirst() {
@@ -116,7 +123,7 @@ final class RememberedResults {
         size = Math.toIntExact(end - first);
     }
 
-    /** The time of the oldest one; there must be one. */
+    /** Returns the time of the oldest result. The queue must not be empty. */
     long oldestMillis() {
         return chunk(first)[offset(first) + TIME];
     }
@@ -139,7 +146,9 @@ final class RememberedResults {
         return oldest;
     }
 
-    /** Those behind an emptied slot must still be found from their homes on, without a gap. */
+    /**
+     * Empties a slot, and moves later slots back into the gap, because linear probing stops at the first empty slot.
+     */
     private void close(int[] slots, int emptied) {
         int hole = emptied;
         for (int at = next(hole, slots); slots[at] != 0; at = next(at, slots)) {

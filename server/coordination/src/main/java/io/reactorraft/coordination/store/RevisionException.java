@@ -1,6 +1,9 @@
 package io.reactorraft.coordination.store;
 
-/** A revision that cannot be read: forgotten already, or not yet made. What to do: read anew, without naming one. */
+/**
+ * Signals that a revision cannot be read, because it is compacted or does not exist yet. The caller should read again
+ * without a revision.
+ */
 public final class RevisionException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -17,7 +20,7 @@ public final class RevisionException extends RuntimeException {
         this.compacted = asked < oldest;
     }
 
-    /** Whether it is forgotten; else it was not yet made. */
+    /** Returns true if the revision is compacted, and false if it does not exist yet. */
     public boolean isCompacted() {
         return compacted;
     }

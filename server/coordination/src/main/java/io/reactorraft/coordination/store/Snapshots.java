@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Writes a store into buffers and reads it back, a page at a time: never as a whole in memory. */
+/**
+ * Writes and reads the snapshots of a {@link KeyValueStore}. It works a page at a time, so a whole snapshot is never in
+ * memory.
+ */
 final class Snapshots {
 
     /** The format of a store that has never applied a transaction. All releases read it. */
@@ -36,7 +39,7 @@ final class Snapshots {
 
     private static final int DOMAIN = 7;
 
-    /** What an item of a page takes beside keys and values, about. */
+    /** The approximate size of an item in a page, without its key and value. */
     private static final int ITEM_BYTES = 64;
 
     private Snapshots() {}
@@ -54,8 +57,8 @@ final class Snapshots {
     }
 
     /**
-     * A header, then pages; each subscriber gets the same ones, at its own pace, on its own thread. Nothing of what is
-     * written changes any more.
+     * Emits a header and then the pages. The arguments never change, so each subscriber gets the same buffers, at its
+     * own pace and on its own thread.
      */
     static Flux<ByteBuffer> write(
             SortedTree oldest,
@@ -73,7 +76,7 @@ final class Snapshots {
                 Flux.defer(() -> pages(lifetimes.iterator(), Snapshots::addLifetime)));
     }
 
-    /** Pages of whatever {@code add} puts into them; it answers how many bytes that took. */
+    /** Packs the items into pages. {@code add} puts one item into a page, and returns its size in bytes. */
     private static <T> Flux<ByteBuffer> pages(Iterator<T> items, BiFunction<SnapshotPage.Builder, T, Integer> add) {
         return Flux.generate(sink -> {
             if (!items.hasNext()) {
@@ -139,8 +142,8 @@ final class Snapshots {
     }
 
     /**
-     * Puts a store together from its buffers. What does not add up is refused: a store that lost an entry must not come
-     * up as if it were whole.
+     * Rebuilds a store from the buffers of a snapshot. It refuses an inconsistent snapshot, because a store that has
+     * lost an entry must not start as if it were complete.
      */
     static final class Loader {
         private final KeyTable keys;
@@ -153,7 +156,7 @@ final class Snapshots {
         private boolean began;
         private byte[] lastKey = new byte[0];
 
-        /** Loads into these, which are empty. */
+        /** Takes the components to fill, which must be empty. */
         Loader(KeyTable keys, History history, IdempotencyTable idempotency, Writers writers) {
             this.keys = keys;
             this.history = history;
@@ -221,7 +224,7 @@ final class Snapshots {
             idempotency.add(remembered);
         }
 
-        /** The entries are all there; changes follow. */
+        /** Starts the history, once all entries of the oldest tree are loaded. */
         private void begin() {
             if (!began) {
                 began = true;
@@ -243,7 +246,7 @@ final class Snapshots {
             return announced;
         }
 
-        /** What was loaded must be what was captured. */
+        /** Checks that the loaded state has the hash which the header records. */
         void requireHash(long loaded) {
             if (loaded != required().getHash()) {
                 throw damaged("its hash is " + Long.toHexString(loaded) + " where its header says "

@@ -16,9 +16,9 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map from keys to values, in the order of unsigned bytes; a change answers a new tree that shares all but
- * the path to the key. That makes a snapshot of the whole store a reference, taken in no time on the apply thread while
- * changes go on.
+ * An immutable map from keys to values, in the order of unsigned bytes. A change returns a new tree, which shares all
+ * nodes except those on the path to the key. So the apply thread captures the whole store by copying one reference, and
+ * can go on with further changes.
  *
  * <p>Balanced by weight (Adams, with the parameters 3 and 2 that Hirai and Yamamoto proved to be right). Safe on any
  * thread. Public for the shared map; the server reads it through {@link StoreView}.
@@ -50,7 +50,7 @@ public final class SortedTree {
         return size(root);
     }
 
-    /** What the entries take in memory, by a rule that is the same on every replica. */
+    /** Returns the memory that the entries take, estimated in the same way on every replica. */
     public long bytes() {
         return bytes;
     }
@@ -94,7 +94,7 @@ public final class SortedTree {
                 .alone());
     }
 
-    /** This tree without the key; this very tree where it has none. */
+    /** Returns a tree without the key, which is this tree if the key is absent. */
     public SortedTree without(byte[] key) {
         Node node = find(key, key.length);
         return node == null ? this : new SortedTree(delete(root, key, key.length), bytes - bytesOf(node));
@@ -116,7 +116,7 @@ public final class SortedTree {
         return ascendingFrom(new byte[0]);
     }
 
-    /** Those from this key on, itself included, in the order of their keys. */
+    /** Returns the entries from this key on, inclusive, in the order of their keys. */
     Iterator<Node> ascendingFrom(byte[] key) {
         return new Ascending(root, key);
     }
@@ -126,7 +126,7 @@ public final class SortedTree {
                 Spliterators.spliteratorUnknownSize(ascendingFrom(key), Spliterator.ORDERED), false);
     }
 
-    /** The first bytes of {@code key} are the key. */
+    /** Finds the key that consists of the first {@code length} bytes of {@code key}. */
     private @Nullable Node find(byte[] key, int length) {
         Node node = root;
         while (node != null) {
@@ -160,7 +160,7 @@ public final class SortedTree {
                 : balanced(node, node.left, insert(node.right, entry));
     }
 
-    /** The first bytes of {@code key} are the key. */
+    /** Deletes the key that consists of the first {@code length} bytes of {@code key}. */
     private static @Nullable Node delete(@Nullable Node node, byte[] key, int length) {
         if (node == null) {
             return null;
@@ -175,7 +175,7 @@ public final class SortedTree {
         return joined(node.left, node.right);
     }
 
-    /** Both subtrees under the entry next to where they meet, taken from the heavier one. */
+    /** Joins the subtrees of a deleted node. The new root is the neighbouring entry from the larger subtree. */
     private static @Nullable Node joined(@Nullable Node left, @Nullable Node right) {
         if (left == null || right == null) {
             return left == null ? right : left;
@@ -316,7 +316,7 @@ public final class SortedTree {
     private static final class Ascending implements Iterator<Node> {
         private final Deque<Node> path = new ArrayDeque<>();
 
-        /** On the way to the key, whatever is not below it is still to come. */
+        /** Descends towards {@code from}, and stacks each node whose key is not smaller, to be visited later. */
         Ascending(@Nullable Node root, byte[] from) {
             Node node = root;
             while (node != null) {

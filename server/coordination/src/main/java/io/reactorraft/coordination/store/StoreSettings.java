@@ -6,15 +6,16 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers that applying depends on, as entries of the log set them; alike on every replica. What they lead to is
- * part of the rules: never change a constant here without a new version of them.
+ * The defaults and limits of the store's replicated settings. The results of commands depend on these settings, so they
+ * are changed by log entries and are equal on all replicas. Never change a constant here without a new version of the
+ * rules.
  */
 public final class StoreSettings {
 
     /** The highest version of the rules that this code knows. */
     static final int HIGHEST_VERSION = 1;
 
-    /** What holds until an entry says otherwise. */
+    /** The default settings, which hold until an entry changes them. */
     public static final Settings AT_FIRST = Settings.newBuilder()
             .setVersion(1)
             .setQuotaBytes(256L << 20)
@@ -33,20 +34,20 @@ public final class StoreSettings {
     private static final int QUOTA_TO_HISTORY = 4;
 
     /**
-     * For so many bytes of quota one result is remembered. It takes at most 67 in memory and about 50 in a snapshot, so all of
-     * them take less than the quota.
+     * The bytes of quota for each remembered result. A result takes at most 67 bytes in memory and about 50 in a
+     * snapshot, so all results together take less than the quota.
      */
     private static final int QUOTA_TO_REMEMBERED = 96;
 
-    /** However large the quota is. */
+    /** The limit on remembered results, however large the quota is. */
     private static final long MAX_REMEMBERED = 1L << 28;
 
     private StoreSettings() {}
 
-    /** Why something cannot be set. */
+    /** The reason why a setting cannot be changed. */
     public record Refusal(String field, String detail) {}
 
-    /** What is wrong with the change, if these settings hold; null: nothing. */
+    /** Returns why the change is invalid under the current settings, or null if it is valid. */
     public static @Nullable Refusal refusal(Settings current, SettingsChange change) {
         if (change.hasVersion()
                 && (change.getVersion() < current.getVersion() || change.getVersion() > HIGHEST_VERSION)) {
@@ -85,8 +86,9 @@ public final class StoreSettings {
     }
 
     /**
-     * What the heap has to hold for a full store of this quota, beside remembered results. The store of many small entries has long paths.
-     * So a change then takes up to twice what it counts, and a long history more than its part of the quota.
+     * Estimates the heap that a full store needs, without the remembered results. A tree of many small entries has long
+     * paths. A change then takes up to twice its counted size, so a long history needs more than its share of the
+     * quota.
      */
     public static long heapBytes(long quotaBytes, long history) {
         long historyBytes = quotaBytes / QUOTA_TO_HISTORY;

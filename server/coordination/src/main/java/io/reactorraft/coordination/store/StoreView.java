@@ -6,7 +6,10 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The store at one revision. Immutable: taken on the apply thread in no time, and read on any other at leisure. */
+/**
+ * The store at one revision. A view is immutable, so the apply thread creates it without copying, and any thread may
+ * read it later.
+ */
 public final class StoreView {
 
     private final long revision;

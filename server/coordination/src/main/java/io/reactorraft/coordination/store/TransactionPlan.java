@@ -27,12 +27,19 @@ final class TransactionPlan {
         this.owners = owners;
     }
 
-    /** In the order of the steps, each key once. They may be made only if {@link #prepare} has answered DONE. */
+    /**
+     * Returns the edits in the order of the steps, one for each key. They may be applied only if {@link #prepare} has
+     * returned DONE.
+     */
     List<Edit> edits() {
         return List.copyOf(edits.values());
     }
 
-    /** @param roomBytes what is left of the quota; below 0 if the quota was lowered */
+    /**
+     * Checks the conditions and limits, and plans the edits.
+     *
+     * @param roomBytes the unused part of the quota, which may be negative if the quota was lowered
+     */
     Result prepare(long roomBytes, long nowMillis) {
         for (int i = 0; i < transaction.getChecksCount(); i++) {
             Check check = transaction.getChecks(i);
@@ -60,7 +67,7 @@ final class TransactionPlan {
             growth += growth(edit);
             deleted += edit.value() == null ? 1 : 0;
         }
-        // A full store takes whatever does not grow it, or nobody could make room on a condition.
+        // A full store accepts a transaction that does not grow it, so that conditional deletes can make room.
         return growth > Math.max(0, roomBytes)
                 ? refused(Outcome.OVER_QUOTA)
                 : Result.newBuilder().setDeleted(deleted).build();

@@ -35,11 +35,11 @@ public final class Transactions {
     /** The longest time to live. */
     public static final Duration MAX_TTL = Duration.ofDays(365);
 
-    /** What the outcome TOO_MANY_CHANGES tells a caller. */
+    /** The message for the outcome TOO_MANY_CHANGES. */
     public static final String TOO_MANY_CHANGES = "a transaction changes at most " + MAX_CHANGES
             + " keys, and this one would change more with the keys under its prefixes";
 
-    /** What the outcome SESSION_FULL tells a caller. */
+    /** The message for the outcome SESSION_FULL. */
     public static final String SESSION_FULL = "a session has at most " + MAX_SESSION_KEYS + " keys";
 
     private Transactions() {}
@@ -114,7 +114,7 @@ public final class Transactions {
         return 0;
     }
 
-    /** What counts against {@link #MAX_BYTES}. */
+    /** Returns the size that counts against {@link #MAX_BYTES}. */
     public static long bytes(KeyTransaction transaction) {
         long bytes = 0;
         for (Check check : transaction.getChecksList()) {

@@ -9,7 +9,10 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Walks two trees side by side, and passes over the subtrees that they share. */
+/**
+ * Finds the keys whose entries differ between two trees. It walks both trees side by side, and skips the subtrees that
+ * they share.
+ */
 final class TreeDifference {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 

@@ -15,10 +15,10 @@ public record Versioned(
     private static final int VALUE_DOMAIN = 1;
     private static final int ENTRY_DOMAIN = 3;
 
-    /** What an entry costs beside its key and value; {@link SortedTree.Node} takes no more. */
+    /** The bytes that an entry counts beside its key and value. A {@link SortedTree.Node} takes no more. */
     private static final long OVERHEAD_BYTES = 64;
 
-    /** What a lifetime costs in the entry and in {@link Lifetimes}. */
+    /** The bytes that a lifetime takes in the entry and in {@link Lifetimes}. */
     private static final long LIFETIME_BYTES = 128;
 
     /** A permanent value. */
@@ -26,7 +26,7 @@ public record Versioned(
         this(value, revision, null);
     }
 
-    /** What the entry counts against the quota. */
+    /** Returns the bytes that the entry counts against the quota. */
     long weight(int keyLength) {
         return OVERHEAD_BYTES + keyLength + value.size() + (lifetime == null ? 0 : LIFETIME_BYTES);
     }

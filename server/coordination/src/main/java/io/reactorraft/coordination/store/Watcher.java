@@ -5,30 +5,34 @@ import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.FluxSink;
 
 /**
- * One watch: where it is, and what it may still be told. No event waits here: what it was not asked for it reads from the
- * history later on. Used on the thread of {@link Watches} alone.
+ * The position and the subscriber of one watch. It buffers no events: changes for which the subscriber has no demand
+ * are read from the history later. Only the worker of {@link Watches} uses it.
  */
 final class Watcher {
 
-    /** In place of the first revision: the one that comes next when this watch begins. */
+    /** A placeholder for the first revision, which is replaced with the store's next revision when the watch opens. */
     static final long FROM_NOW_ON = 0;
 
-    /** An event is written down, and copied on its way to the socket. */
+    /** An event counts this many times its size, because it is encoded and then copied on its way to the socket. */
     private static final int COPIES = 3;
 
     private final ByteString prefix;
     private final FluxSink<WatchEvent> sink;
     private final ClientBytes.Share unread;
     private long next;
+
+    /** The revision of the last change or bookmark that was emitted. */
     private long shown;
     private boolean opened;
     private boolean live;
+
+    /** Whether the watcher has ever been up to date. Only then does the limit on its lag apply. */
     private boolean caughtUp;
     private boolean cut;
     private int sweepsSinceCut;
     private int sweepsSinceTold;
 
-    /** Of the changes from {@code next} on. */
+    /** Creates a watcher for the changes from the revision {@code next} on. */
     Watcher(ByteString prefix, long next, FluxSink<WatchEvent> sink, ClientBytes.Share unread) {
         this.unread = unread;
         this.prefix = prefix;
@@ -40,12 +44,12 @@ final class Watcher {
         return prefix;
     }
 
-    /** The first revision that it has not been told of. */
+    /** Returns the first revision that this watcher has not seen. */
     long next() {
         return next;
     }
 
-    /** Whether it has seen all there is, so that changes come to it by themselves. */
+    /** Returns whether this watcher is up to date, so that new changes are pushed to it. */
     boolean isLive() {
         return live;
     }
@@ -63,13 +67,13 @@ final class Watcher {
         caughtUp = true;
     }
 
-    /** From {@code revision} on it has to read the history. */
+    /** Makes this watcher read from the history, beginning at {@code revision}. */
     void fallBehind(long revision) {
         live = false;
         next = revision;
     }
 
-    /** Whether it was told where it starts, which comes first of all; tells it, where there is demand. */
+    /** Emits the opening bookmark once there is demand, and returns whether that bookmark has been emitted. */
     boolean opened(long last) {
         if (next == FROM_NOW_ON) {
             next = last + 1;
@@ -82,12 +86,12 @@ final class Watcher {
         return opened;
     }
 
-    /** Whether there is memory for the change. If so, it is taken until the client {@link #markRead} it. */
+    /** Reserves memory for the change until {@link #markRead} is called, and returns whether there was room. */
     boolean hasRoomFor(Change change) {
         return unread.takeForEvent(COPIES * change.weight());
     }
 
-    /** The client asks for more, so it has read what it was told. */
+    /** Releases the memory of the emitted events. A client that requests more has read them. */
     void markRead() {
         unread.clear();
         sweepsSinceTold = 0;
@@ -102,11 +106,14 @@ final class Watcher {
         shown = change.revision();
         sink.next(new WatchEvent.Changed(change, change.isFollowedUnder(prefix)));
         if (hasDemand()) {
-            markRead(); // it takes more without having asked again
+            markRead(); // the subscriber has demand left, so no request may follow
         }
     }
 
-    /** Others wait for memory: ends this watch if it has not read its event for some sweeps. Returns whether it did. */
+    /**
+     * Ends this watch if its client has not read its event for this many sweeps, and returns whether it did. It is
+     * called while watchers wait for memory.
+     */
     boolean sweepUnread(int maxSweeps) {
         if (unread.bytes() == 0 || ++sweepsSinceTold < maxSweeps) {
             return false;
@@ -115,12 +122,12 @@ final class Watcher {
         return true;
     }
 
-    /** It has seen this revision. */
+    /** Advances this watcher past the revision. */
     void pass(long revision) {
         next = revision + 1;
     }
 
-    /** Tells how far it is, where it does not know yet. */
+    /** Emits a bookmark, unless the client already knows this revision. */
     void bookmark(long revision) {
         if (revision > shown) {
             shown = revision;
@@ -128,7 +135,7 @@ final class Watcher {
         }
     }
 
-    /** Whether it was up to date once and is now further behind than it may be. */
+    /** Returns whether this watcher was once up to date, and has fallen too far behind. */
     boolean lags(long last, long maxLag) {
         return caughtUp && !live && last - next >= maxLag;
     }
@@ -137,13 +144,13 @@ final class Watcher {
         return cut;
     }
 
-    /** It will be told nothing more but where to resume. */
+    /** Cuts this watcher off. Its only further event says where to resume. */
     void cut() {
         cut = true;
         live = false;
     }
 
-    /** Ends it, as soon as it can be told. */
+    /** Emits the revision at which to resume, and completes the stream. The subscriber must have demand. */
     void end() {
         sink.next(new WatchEvent.Lagged(next));
         sink.complete();
@@ -153,7 +160,7 @@ final class Watcher {
         sink.error(why);
     }
 
-    /** It was cut off and does not even read that: after some sweeps its stream ends. */
+    /** Fails the stream of a watcher that was cut off, and has not requested its last event for this many sweeps. */
     void sweepCut(int maxSweeps) {
         sweepsSinceCut++;
         if (sweepsSinceCut >= maxSweeps) {

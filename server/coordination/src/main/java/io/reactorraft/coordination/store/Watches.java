@@ -18,26 +18,29 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Tells watchers of changes: each of every one under its prefix from a revision on, once, in order, as fast as it asks.
+ * Delivers the changes of a {@link KeyValueStore} to watchers. Each watcher gets every change under its prefix from a
+ * given revision on, once, in order, and as fast as it requests them.
  *
- * <p>A watcher that is up to date and asks for more is told at once; a change costs those under other prefixes nothing. One
- * that does not ask is left alone and reads the history once it asks again, so that it holds no memory but its place there.
- * What was told and is not read yet counts as {@link ClientBytes}. Those for whom there is no room wait, like those who do not ask.
- * Whoever was up to date and is then {@link #MAX_LAG} revisions behind, or further behind than the history reaches, is cut
- * off and told where to resume.
+ * <p>A watcher that is up to date and has demand gets a change at once. A change costs nothing for watchers of other
+ * prefixes. A watcher without demand keeps only its position, and reads from the history when it requests more. So slow
+ * clients cannot fill the heap. Events that were emitted and not yet read count as {@link ClientBytes}, and a watcher
+ * also waits if there is no room.
  *
- * <p><b>Threads.</b> All of it happens on one worker; events are signalled there. Only {@link #changed}, {@link #watch} and
- * {@link #count} may be called on any thread.
+ * <p>A watcher is cut off, and told where to resume, if it was up to date and falls {@link #MAX_LAG} revisions behind,
+ * or if its next change has left the history.
+ *
+ * <p><b>Threads.</b> One worker does all the work, and signals the events. Any thread may call {@link #changed} and the
+ * public methods.
  */
 public final class Watches {
 
     /** How many revisions a watcher that was up to date may fall behind. */
     public static final long MAX_LAG = 10_000;
 
-    /** More at once are refused. */
+    /** The limit on open watches. Further watches are refused. */
     public static final int MAX_WATCHERS = 20_000;
 
-    /** Of one client, so that it cannot take all places. */
+    /** The limit on the watches of one client, so that a single client cannot use up all watches. */
     static final int MAX_OF_CLIENT = MAX_WATCHERS / 8 * 7;
 
     /** The time between two bookmarks of a quiet watch. */
@@ -46,16 +49,16 @@ public final class Watches {
     /** A watch resumes from its last bookmark, so bookmarks come about this often while the history turns over once. */
     private static final int BOOKMARKS_A_HISTORY = 10;
 
-    /** Until the history is full, its length is not known. So many changes then bring no early bookmark. */
+    /** Until the history is full, its length is not known. Up to this many changes then cause no early bookmark. */
     private static final int FEW_CHANGES = 1_000;
 
-    /** The time between two looks at those who lag. */
+    /** The time between two sweeps, which check for lagging watchers and send bookmarks. */
     static final Duration SWEEP = Duration.ofSeconds(1);
 
-    /** One who was cut off and reads nothing for so many sweeps loses the connection. */
+    /** A watcher that was cut off, or that holds needed memory, fails if it reads nothing for this many sweeps. */
     static final int SWEEPS_AFTER_CUT = 10;
 
-    /** So many changes are looked at before others get their turn. */
+    /** One task handles at most this many changes, so that the worker's other tasks get their turn. */
     private static final int TURN = 1_000;
 
     private final History history;
@@ -66,13 +69,19 @@ public final class Watches {
     private final Map<Object, Integer> byClient = new ConcurrentHashMap<>();
     private final ClientBytes clients;
     private final AtomicInteger count = new AtomicInteger();
+
+    /** Whether a dispatch is already scheduled, so that many changes cause only one task. */
     private final AtomicBoolean woken = new AtomicBoolean();
+
+    /** The last revision that was dispatched to the live watchers. */
     private long cursor;
+
+    /** The history's counter of snapshot loads at the last dispatch. */
     private int loads;
     private int sweepsSinceBookmark;
     private long bookmarked; // the last revision at the last round of bookmarks
 
-    /** Of the changes of this store, on one worker of {@code scheduler}, until {@link #close}. */
+    /** Serves watches of the store on one worker of {@code scheduler}, until {@link #close} is called. */
     public Watches(KeyValueStore store, Scheduler scheduler, ClientBytes clients) {
         this.clients = clients;
         this.history = store.history();
@@ -91,7 +100,7 @@ public final class Watches {
         try {
             worker.schedule(task);
         } catch (RejectedExecutionException closed) {
-            woken.set(true); // closed: nobody is told anything any more
+            woken.set(true); // the worker is closed, so schedule no further dispatch
         }
     }
 
@@ -118,12 +127,14 @@ public final class Watches {
     }
 
     /**
-     * Changes of keys that begin with {@code prefix}, from the revision {@code from} on; 0: from now on. A bookmark first.
+     * Returns the changes of keys that begin with {@code prefix}, from the revision {@code from} on, or from now on if
+     * {@code from} is 0. The first event is a bookmark.
      *
-     * <p>Ask for one event at a time, once the one before is read: it is no more counted then. Completes behind {@link
-     * WatchEvent.Lagged}. Errors: {@link RaftException.Overloaded} where too many watch.
+     * <p>Request one event at a time, after the client has read the previous event, because a request releases that
+     * event's memory. The stream completes after {@link WatchEvent.Lagged}. It fails with
+     * {@link RaftException.Overloaded} if too many watches are open.
      *
-     * @param client equal for watches of one client
+     * @param client an object that is equal for all watches of one client
      */
     public Flux<WatchEvent> watch(ByteString prefix, long from, Object client) {
         return Flux.create(sink -> enter(prefix, from, client, sink), FluxSink.OverflowStrategy.ERROR);
@@ -180,7 +191,7 @@ public final class Watches {
         }));
     }
 
-    /** Tells those that wait for room, in turn, as long as there is some. */
+    /** Serves the watchers that wait for memory, in order, as long as there is room. */
     private void drainWaiting() {
         boolean hasRoom = true;
         while (hasRoom && !waitingForRoom.isEmpty()) {
@@ -188,7 +199,7 @@ public final class Watches {
         }
     }
 
-    /** Has the watcher read on. Answers false if it now waits for room. */
+    /** Lets the watcher catch up. Returns false if the watcher has to wait for memory. */
     private boolean drain(Watcher watcher) {
         boolean hasRoom = readOn(watcher);
         if (hasRoom) {
@@ -199,7 +210,10 @@ public final class Watches {
         return hasRoom;
     }
 
-    /** Tells what the watcher asked for, from the history, until it is up to date. Answers false if there is no room. */
+    /**
+     * Emits changes from the history while the watcher has demand, until it is up to date. Returns false if there is no
+     * memory for an event.
+     */
     private boolean readOn(Watcher watcher) {
         if (watcher.isOver() || watcher.isLive()) {
             return true;
@@ -220,7 +234,7 @@ public final class Watches {
                 watcher.end();
                 return true;
             }
-            if (!lookAt(watcher)) {
+            if (!advance(watcher)) {
                 return false;
             }
         }
@@ -228,8 +242,11 @@ public final class Watches {
         return true;
     }
 
-    /** Answers false if there is no room for the next change. */
-    private boolean lookAt(Watcher watcher) {
+    /**
+     * Advances the watcher by one change, and emits the change if it matches. Returns false if there is no memory for
+     * the event.
+     */
+    private boolean advance(Watcher watcher) {
         History.Moment moment = history.at(watcher.next());
         if (moment == null) {
             if (history.settled() != History.LOADING) {
@@ -249,7 +266,10 @@ public final class Watches {
         return true;
     }
 
-    /** From here on changes come by themselves; those that others have yet to be told of too. */
+    /**
+     * Adds the watcher to the live watchers, to which new changes are pushed. It may be ahead of the cursor, so a
+     * dispatch skips the changes that it has seen.
+     */
     private void goLive(Watcher watcher, long last) {
         if (live.isEmpty()) {
             cursor = Math.min(last, watcher.next() - 1);
@@ -258,7 +278,7 @@ public final class Watches {
         live.add(watcher);
     }
 
-    /** Tells those who are up to date of what is new. */
+    /** Pushes new changes to the watchers that are up to date. */
     private void dispatch() {
         woken.set(false);
         int loadsNow = history.loads();
@@ -307,7 +327,10 @@ public final class Watches {
         }
     }
 
-    /** Everybody looks for himself how far he is: behind what is forgotten, or ahead of what is there. */
+    /**
+     * Makes all live watchers read from the history again, after a snapshot was loaded or the cursor's next change was
+     * compacted. Each watcher then finds out whether it can go on.
+     */
     private void restart() {
         for (Watcher watcher : live.all()) {
             live.remove(watcher);
@@ -325,7 +348,7 @@ public final class Watches {
 
     private void sweep() {
         if (history.settled() == History.LOADING) {
-            return; // nobody can be told anything
+            return; // the history is incomplete while a snapshot is loaded
         }
         boolean bookmarks = ++sweepsSinceBookmark * SWEEP.toMillis() >= BOOKMARK.toMillis() || historyMovesFast();
         if (bookmarks) {

@@ -24,10 +24,10 @@ import java.util.function.Function;
  */
 final class Writers {
 
-    /** More than the connections that a member takes. */
+    /** The limit on open writers, which is higher than the number of connections that a member accepts. */
     static final int MAX_WRITERS = 20_000;
 
-    /** Of all writers together. A result takes about 200 bytes. */
+    /** The limit on the results of all writers together. A result takes about 200 bytes. */
     static final int MAX_RESULTS = 100_000;
 
     private static final int WRITER_DOMAIN = 8;
@@ -78,7 +78,7 @@ final class Writers {
         if (known != null) {
             return known.getFingerprint() == fingerprint ? known.getResult() : refused(Outcome.NUMBER_REUSED);
         }
-        // A full store is remembered, too: a copy that arrives late must not be made after the writer was refused.
+        // OVER_QUOTA is remembered too: a late copy must not be applied after the writer has seen the refusal.
         Result result = change.apply(numbered.getChange());
         writer.results.put(
                 number,

@@ -19,7 +19,10 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Who may use a server, the same on all of its ports for clients. Files are read again when they change. Any thread. */
+/**
+ * Controls access to a server, by the same rules on all its client ports. Files are read again when they change. Any
+ * thread.
+ */
 public final class Access {
 
     private static final Logger LOG = LoggerFactory.getLogger(Access.class);

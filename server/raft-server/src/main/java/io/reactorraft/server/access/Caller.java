@@ -7,7 +7,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Somebody who was let in.
+ * A client that was admitted.
  *
  * @param name for the log
  * @param id tells whose a session is. The replicated state keeps it, so it is the same on all members and in all releases. 0: nobody's

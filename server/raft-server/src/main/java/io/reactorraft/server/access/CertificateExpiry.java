@@ -17,7 +17,7 @@ public final class CertificateExpiry {
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
 
-    private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
     private static final Duration WARN_BEFORE = Duration.ofDays(30);
     private static final Duration WARN_EVERY = Duration.ofDays(1);
 
@@ -30,10 +30,13 @@ public final class CertificateExpiry {
         this.told = told;
     }
 
-    /** Looks now and then, until it is cancelled; {@code told} gets the port and the time. Never fails. */
+    /**
+     * Checks the certificates periodically, until it is cancelled. {@code told} gets the port and the time of expiry.
+     * Never fails.
+     */
     public static Mono<Void> watch(SecurityFiles files, BiConsumer<String, Instant> told) {
         CertificateExpiry expiry = new CertificateExpiry(files, told);
-        return Flux.interval(Duration.ZERO, LOOK_EVERY, RaftSchedulers.blocking())
+        return Flux.interval(Duration.ZERO, POLL_INTERVAL, RaftSchedulers.blocking())
                 .onBackpressureDrop()
                 .doOnNext(tick -> expiry.check(Instant.now()))
                 .then()

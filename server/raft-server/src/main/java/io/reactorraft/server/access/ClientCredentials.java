@@ -4,7 +4,7 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what a client says who it is. A token beats a certificate.
+ * The credentials with which a client identifies itself. A token beats a certificate.
  *
  * @param token null: none
  * @param certificate the common name of its certificate, which an authority of ours has issued; null: none

@@ -1,6 +1,6 @@
 package io.reactorraft.server.access;
 
-/** What a caller may do; each role includes those before it. */
+/** The permissions of a caller. Each role includes the roles before it. */
 public enum Role {
     /** Reads and watches everything, metrics too. */
     READ,

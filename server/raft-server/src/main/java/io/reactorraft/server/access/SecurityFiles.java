@@ -55,7 +55,7 @@ public record SecurityFiles(
     }
 
     /**
-     * What the server shows to clients.
+     * The TLS files for the server's client ports.
      *
      * @param certificate with the chain that leads to an authority
      * @param keyPassword a file with the password of the key; null: it is not encrypted
@@ -73,7 +73,7 @@ public record SecurityFiles(
         }
     }
 
-    /** What may be left out, for ever or for the time in which a cluster and its clients change. */
+    /** A protection that may be waived, permanently or while a cluster and its clients are migrated. */
     public enum Waiver {
         /** Peers may speak plain text. */
         PEER,

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may come in, as a file says: lines of {@code TOKEN|sha256:HEX|cert:CN ROLE [NAME]}. Keeps hashes alone, and compares all of
- * them in the same time whatever is asked. Immutable.
+ * The callers that a token file admits. Each line is {@code TOKEN|sha256:HEX|cert:CN ROLE [NAME]}. The class keeps only
+ * hashes, and always compares all of them in constant time. It is immutable.
  */
 public final class Tokens {
 

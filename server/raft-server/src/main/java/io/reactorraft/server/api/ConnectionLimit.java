@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many connections clients may have open, over all ports together. Each takes a file handle, and the log and the peers
- * need some too: a leader whose log cannot open its next file loses its disk. Safe on any thread.
+ * Limits the number of open client connections, over all ports together. Each takes a file handle, and the log and the
+ * peers need some too: a leader whose log cannot open its next file loses its disk. Safe on any thread.
  */
 public final class ConnectionLimit {
 
@@ -46,7 +46,7 @@ public final class ConnectionLimit {
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicLong lastWarning = new AtomicLong(System.nanoTime() - BETWEEN_WARNINGS.toNanos());
 
-    /** What a new connection gets. */
+    /** The kind of slot that a new connection gets. */
     public enum Place {
         /** All that it asks for. */
         REGULAR,

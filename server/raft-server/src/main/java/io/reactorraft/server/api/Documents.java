@@ -30,7 +30,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Answers as JSON, the same on every face. Fields are only ever added. */
+/** Builds the JSON responses, which are the same over HTTP and RSocket. Fields are only ever added. */
 public final class Documents {
 
     private Documents() {}

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 
-/** What a session was answered, in time: DONE, or a {@link Problem} that names the client's next move. */
+/**
+ * Waits a limited time for the answer to a session's request. An answer other than DONE becomes a {@link Problem} that
+ * tells the client what to do next.
+ */
 public final class LockAnswers {
 
     private LockAnswers() {}

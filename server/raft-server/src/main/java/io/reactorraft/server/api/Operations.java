@@ -36,8 +36,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * What may be asked of a replica, on whichever face. Fails with a {@link Problem}, or with an error that {@link Problems}
- * knows; within the time it is given.
+ * The operations on a replica that HTTP and RSocket share. Each operation ends within the time that it is given. It
+ * fails with a {@link Problem}, or with an error that {@link Problems} can translate.
  */
 public final class Operations {
 
@@ -54,7 +54,7 @@ public final class Operations {
 
     private Operations() {}
 
-    /** Which state a read is about: that of this revision, or the latest where it is null. */
+    /** Selects the state for a read: the state at this revision, or the latest state if the revision is null. */
     public record At(Consistency consistency, @Nullable Long revision) {}
 
     /**

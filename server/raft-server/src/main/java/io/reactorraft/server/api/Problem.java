@@ -5,8 +5,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a request was not served, thrown by a route and written as {@code application/problem+json} (RFC 9457). Immutable;
- * without a stack trace, for it tells the client's story and not ours.
+ * The reason why a request was not served. A route throws it, and it is written as {@code application/problem+json}
+ * (RFC 9457). It is immutable, and has no stack trace, because it is an answer to the client.
  */
 public final class Problem extends RuntimeException {
     private static final long serialVersionUID = 1;

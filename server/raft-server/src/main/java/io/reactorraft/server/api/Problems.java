@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the node's errors mean to a client. The kinds of {@link RaftException} are named by the caller's next move. */
+/**
+ * Translates the node's errors into problems for clients. The kinds of {@link RaftException} are named by the caller's
+ * next move.
+ */
 public final class Problems {
 
     private static final Logger LOG = LoggerFactory.getLogger(Problems.class);

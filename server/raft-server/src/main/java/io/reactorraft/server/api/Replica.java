@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the routes work with: a node, the store that it replicates, and the locks beside it.
+ * The objects that the routes work with: a node, the store that it replicates, and the locks beside it.
  *
  * @param store whatever does not say that any thread may ask it is asked through {@link RaftNode#read}
  */

@@ -7,8 +7,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * What the server is up to. The port opens first, so that probes have somebody to ask; requests come in once the log is
- * recovered, and no more once the server stops. Only moves forward. Safe on any thread.
+ * Admits or refuses requests according to the server's phase. The port opens first, so that probes get an answer.
+ * Requests are admitted from the recovery of the log until the server stops. The phase never goes back. Thread-safe.
  */
 public final class RequestGate {
     /** A watch ends if its member cannot be current for so long. An election takes less. */

@@ -59,7 +59,7 @@ public final class BackupStream {
         return (int) crc.getValue();
     }
 
-    /** What the end says of all frames. */
+    /** The count and checksum of all frames, for the end of the backup. */
     static final class Total {
         private final CRC32C checksums = new CRC32C();
         private int frames;

@@ -252,7 +252,7 @@ public final class CommandLineInterface {
         return path == null ? null : SettingsFile.read(path, LayeredDefaults.names(schema));
     }
 
-    /** What every command knows. */
+    /** The options that every command has. */
     static final class StandardOptions {
         @Option(
                 names = {"-h", "--help"},
@@ -264,7 +264,7 @@ public final class CommandLineInterface {
         boolean version;
     }
 
-    /** Finds the file of settings among flags that are none of its business. */
+    /** Parses only the flag that names the settings file, and ignores all other flags. */
     @Command
     private static final class FileOnly {
         @Option(names = "--config")

@@ -14,7 +14,10 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** What a command line that is refused is told: one line that says what is wrong, where it came from, and what to write. */
+/**
+ * Builds the message for an invalid command line: one line that says what is wrong, where it came from, and what to
+ * write.
+ */
 final class WrongUsage {
 
     /** What other stores and the shell call our commands. */

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** What a client wants to read (RFC 9110, 12.5.1). What cannot be understood counts for nothing. */
+/** The media types of a request's {@code Accept} header (RFC 9110, 12.5.1). Parts that cannot be parsed are ignored. */
 final class Accept {
 
     /** Also with no digit before the point, as the JDK's own client writes it. */
     private static final Pattern QUALITY = Pattern.compile("0(\\.[0-9]*)?|1(\\.0*)?|\\.[0-9]+");
 
-    /** What a client takes, and how much it wants that, from 0 to 1. */
+    /** A range of media types that a client accepts, with a preference from 0 to 1. */
     record MediaRange(String type, String subtype, double quality) implements Comparable<MediaRange> {
         private static final MediaRange NONE = new MediaRange("", "", 0);
 

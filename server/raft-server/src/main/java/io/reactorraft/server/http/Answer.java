@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * A whole answer. Immutable; values out of the store are shared, not copied.
+ * An HTTP response whose body is complete before it is sent. Immutable; values out of the store are shared, not copied.
  *
  * @param contentType null where there is no body to describe
  */

@@ -14,8 +14,8 @@ import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * Bytes of which nobody knows beforehand how many there are. The socket paces the source; an error of the source breaks the
- * connection, so that nobody takes half of it for the whole.
+ * A streamed response whose length is not known in advance. The socket paces the source; an error of the source breaks
+ * the connection, so that nobody takes half of it for the whole.
  *
  * @param patience for how long a client may take nothing: then the connection is broken
  */

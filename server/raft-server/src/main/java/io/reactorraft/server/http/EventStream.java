@@ -33,7 +33,7 @@ import reactor.netty.http.server.HttpServerResponse;
 record EventStream<T>(Flux<T> events, Function<T, ByteString> text, Settings settings) implements Reply {
 
     /**
-     * What all streams have in common.
+     * The settings that all streams share.
      *
      * @param keepAlive how often a comment shows that a stream lives
      * @param ending completes when the server stops

@@ -62,12 +62,12 @@ public final class HttpApi {
     /** Opens the port with all of its routes; the error of an address that is taken says so. */
     public static Mono<HttpApi> open(
             HttpSettings settings, RequestGate gate, String version, ServerMetrics metrics, Access access) {
-        PortAccess door = access.door("http");
+        PortAccess portAccess = access.door("http");
         // Whoever has to show a token is no web page that borrowed our address.
         HostCheck hosts = new HostCheck(settings.ownHosts(), !access.asksEverybody());
-        return open(settings, gate, door, opened -> {
+        return open(settings, gate, portAccess, opened -> {
             List<Route> routes = new ArrayList<>(Probes.of(gate, metrics));
-            routes.addAll(new KeyValueRoutes(gate, door).routes());
+            routes.addAll(new KeyValueRoutes(gate, portAccess).routes());
             // Each stream ends by itself: one whose client has just left fails, and must not keep the others, or a
             // stop, from ending.
             Mono<Void> ending = opened.ending.asMono().publishOn(Schedulers.parallel());
@@ -77,26 +77,26 @@ public final class HttpApi {
             routes.add(new WatchRoute(gate, streams).route());
             routes.add(new SettingsRoute(gate).route());
             routes.add(new BackupRoute(gate, settings.requestTimeout(), metrics).route());
-            routes.addAll(new LockRoutes(gate, door).routes());
+            routes.addAll(new LockRoutes(gate, portAccess).routes());
             routes.addAll(new MembersRoutes(gate).routes());
             routes.addAll(NodeRoutes.all(gate, version, streams));
             routes.addAll(PageRoutes.all());
-            return new Router(routes, hosts, door, settings, gate.clients(), opened.inFlight, metrics);
+            return new Router(routes, hosts, portAccess, settings, gate.clients(), opened.inFlight, metrics);
         });
     }
 
     /** Opens a port with probes and metrics only. */
     public static Mono<HttpApi> openMetrics(HttpSettings settings, RequestGate gate, ServerMetrics metrics) {
-        PortAccess door = new Access(SecurityFiles.NONE, metrics.security()).door("metrics");
-        return open(settings, gate, door, opened -> {
+        PortAccess portAccess = new Access(SecurityFiles.NONE, metrics.security()).door("metrics");
+        return open(settings, gate, portAccess, opened -> {
             HostCheck anyHost = new HostCheck(Set.of(), false);
             return new Router(
-                    Probes.of(gate, metrics), anyHost, door, settings, gate.clients(), opened.inFlight, metrics);
+                    Probes.of(gate, metrics), anyHost, portAccess, settings, gate.clients(), opened.inFlight, metrics);
         });
     }
 
     private static Mono<HttpApi> open(
-            HttpSettings settings, RequestGate gate, PortAccess door, Function<Opened, Router> routing) {
+            HttpSettings settings, RequestGate gate, PortAccess portAccess, Function<Opened, Router> routing) {
         return Mono.defer(() -> {
             int threads = Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors());
             Opened opened = new Opened(
@@ -105,7 +105,7 @@ public final class HttpApi {
                     new AtomicInteger(),
                     Sinks.empty());
             Router router = routing.apply(opened);
-            return server(settings, gate.connections(), door, opened)
+            return server(settings, gate.connections(), portAccess, opened)
                     .handle(router::handle)
                     .bind()
                     .<HttpApi>map(server -> new HttpApi(settings, opened, server))
@@ -114,7 +114,7 @@ public final class HttpApi {
     }
 
     private static HttpServer server(
-            HttpSettings settings, ConnectionLimit connections, PortAccess door, Opened opened) {
+            HttpSettings settings, ConnectionLimit connections, PortAccess portAccess, Opened opened) {
         HttpSettings.Limits limits = settings.limits();
         return HttpServer.create()
                 .host(settings.listen().host())
@@ -132,8 +132,8 @@ public final class HttpApi {
                     ChannelPipeline pipeline = channel.pipeline();
                     pipeline.addAfter(NettyPipeline.HttpCodec, "raft-pipelining", new PipelinedRequests());
                     pipeline.addAfter(NettyPipeline.HttpCodec, "raft-responses", new ResponseHeads());
-                    SlowHeads.watch(pipeline, limits.headTimeout(), () -> door.dawdled(channel));
-                    door.guard(channel);
+                    SlowHeads.watch(pipeline, limits.headTimeout(), () -> portAccess.dawdled(channel));
+                    portAccess.guard(channel);
                 });
     }
 
@@ -164,7 +164,10 @@ public final class HttpApi {
         });
     }
 
-    /** Completes once nothing is being answered, or has had its time. Looks now and then: only stopping asks. */
+    /**
+     * Completes once all requests are answered, or their time is over. Polling is enough, because only a stop waits for
+     * this.
+     */
     private Mono<Void> lastAnswers() {
         return Flux.interval(Duration.ZERO, Duration.ofMillis(10))
                 .onBackpressureDrop()

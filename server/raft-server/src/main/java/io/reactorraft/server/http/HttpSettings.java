@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * How the HTTP side behaves.
+ * The settings of an HTTP port.
  *
  * @param listen where it listens; port 0 picks a free one
  * @param ownHosts names that requests may be for, besides loopback and the address they came in on
@@ -30,7 +30,7 @@ public record HttpSettings(HostPort listen, Set<String> ownHosts, Duration reque
     }
 
     /**
-     * What the HTTP side holds at most.
+     * The time limits of an HTTP port.
      *
      * @param idleTimeout a connection without a request is closed after this: later than load balancers close theirs, up to 10
      *     minutes, or they would send requests into connections that we are closing

@@ -10,7 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Bodies that ask for something to be done: JSON and nothing else, and not on behalf of another site's page. */
+/**
+ * Reads the body of a request for an action. It accepts only JSON, and refuses requests from the pages of other sites.
+ */
 final class JsonBody {
 
     private JsonBody() {}

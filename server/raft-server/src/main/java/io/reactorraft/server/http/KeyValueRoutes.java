@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Single keys, transactions and compaction. Conditions travel in the command and are judged where it is applied. */
-record KeyValueRoutes(RequestGate gate, PortAccess door) {
+record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
 
     private static final String PREFIX = "/v1/kv/";
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
@@ -161,7 +161,7 @@ record KeyValueRoutes(RequestGate gate, PortAccess door) {
         return gate.afterFirstElection(exchange.remaining())
                 .then(Operations.checkSession(
                         command,
-                        session -> new SessionAccess(door, exchange, replica.sessions(), session).mayOwnKeys(),
+                        session -> new SessionAccess(portAccess, exchange, replica.sessions(), session).mayOwnKeys(),
                         exchange.remaining()))
                 .flatMap(checked -> Operations.change(replica, checked, exchange.remaining()));
     }

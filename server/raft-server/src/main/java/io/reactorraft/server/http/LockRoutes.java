@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
  * {@code /v1/sessions}, {@code /v1/locks/{name}} and {@code /v1/leaderships/{name}}. A client that goes away while it waits keeps its
  * place until its session ends: it may only have lost its connection.
  */
-record LockRoutes(RequestGate gate, PortAccess door) {
+record LockRoutes(RequestGate gate, PortAccess portAccess) {
 
     /** The longest time that one request may wait for a lock. */
     static final Duration MAX_WAIT = Duration.ofHours(1);
@@ -89,7 +89,7 @@ record LockRoutes(RequestGate gate, PortAccess door) {
     private Mono<Answer> heartbeat(Exchange exchange) {
         ClientSessions sessions = exchange.pass(gate).sessions();
         long session = session(exchange);
-        SessionAccess access = new SessionAccess(door, exchange, sessions, session);
+        SessionAccess access = new SessionAccess(portAccess, exchange, sessions, session);
         return refuseBody(exchange, "a session keeps the time with which it was opened")
                 .then(Mono.defer(() -> LockAnswers.within(exchange.remaining(), access.heartbeat())))
                 .map(confirmed -> Answer.json(Documents.session(session)));
@@ -98,7 +98,7 @@ record LockRoutes(RequestGate gate, PortAccess door) {
     private Mono<Answer> end(Exchange exchange) {
         ClientSessions sessions = exchange.pass(gate).sessions();
         long session = session(exchange);
-        return LockAnswers.ofEnd(exchange.remaining(), new SessionAccess(door, exchange, sessions, session).end())
+        return LockAnswers.ofEnd(exchange.remaining(), new SessionAccess(portAccess, exchange, sessions, session).end())
                 .map(ended -> Answer.json(Documents.session(session)));
     }
 
@@ -135,7 +135,7 @@ record LockRoutes(RequestGate gate, PortAccess door) {
             throw Problem.invalid("wait", "is at most " + MAX_WAIT.toHours() + "h: ask again after that");
         }
         Mono<ClientSessions.Answer> take =
-                new SessionAccess(door, exchange, sessions, request.session()).change(sessions.take(request, wait));
+                new SessionAccess(portAccess, exchange, sessions, request.session()).change(sessions.take(request, wait));
         return refuseBody(exchange, "session, request and wait belong in the query")
                 .then(Mono.defer(() -> LockAnswers.within(exchange.remaining().plus(wait), take, request)))
                 .map(taken -> Answer.json(Documents.fence(taken.number())));
@@ -145,7 +145,7 @@ record LockRoutes(RequestGate gate, PortAccess door) {
         ClientSessions sessions = gate.pass().sessions();
         exchange.query().only(Set.of("session", "request"));
         Request request = request(exchange, kind, path);
-        SessionAccess access = new SessionAccess(door, exchange, sessions, request.session());
+        SessionAccess access = new SessionAccess(portAccess, exchange, sessions, request.session());
         return LockAnswers.ofRelease(exchange.remaining(), access.change(sessions.release(request)))
                 .map(released -> Answer.json(Documents.request(request)));
     }

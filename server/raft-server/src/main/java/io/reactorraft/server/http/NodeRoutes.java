@@ -15,7 +15,7 @@ import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What one node is asked about itself: its status, who leads as it sees it, and to take a snapshot. */
+/** The routes that concern one node: its status, its view of the leadership, and the request for a snapshot. */
 final class NodeRoutes {
 
     private NodeRoutes() {}

@@ -3,7 +3,7 @@ package io.reactorraft.server.http;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerResponse;
 
-/** What a route answers with: an {@link Answer} at once, or an {@link EventStream} without an end. */
+/** The response of a route: an {@link Answer} at once, or an {@link EventStream} without an end. */
 interface Reply {
 
     /**

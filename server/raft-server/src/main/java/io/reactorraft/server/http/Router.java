@@ -39,7 +39,7 @@ final class Router {
 
     private final List<Route> routes;
     private final HostCheck hosts;
-    private final PortAccess door;
+    private final PortAccess portAccess;
     private final ClientBytes clients;
     private final Duration timeout;
     private final AtomicInteger inFlight;
@@ -49,14 +49,14 @@ final class Router {
     Router(
             List<Route> routes,
             HostCheck hosts,
-            PortAccess door,
+            PortAccess portAccess,
             HttpSettings settings,
             ClientBytes clients,
             AtomicInteger inFlight,
             ServerMetrics metrics) {
         this.routes = List.copyOf(routes);
         this.hosts = hosts;
-        this.door = door;
+        this.portAccess = portAccess;
         this.clients = clients;
         this.timeout = settings.requestTimeout();
         this.inFlight = inFlight;
@@ -124,7 +124,7 @@ final class Router {
 
     private void admit(Exchange exchange, @Nullable Role needed) {
         if (needed != null) {
-            Caller caller = door.admit(exchange.claim(), needed, exchange.method() + " " + exchange.route());
+            Caller caller = portAccess.admit(exchange.claim(), needed, exchange.method() + " " + exchange.route());
             exchange.setCaller(caller, needed);
         }
     }
@@ -166,7 +166,7 @@ final class Router {
 
     /** Fails once the client may read no more. */
     private Mono<Void> dismissal(Exchange exchange) {
-        return door.dismissal(exchange.claim(), Role.READ, exchange.method() + " " + exchange.route());
+        return portAccess.dismissal(exchange.claim(), Role.READ, exchange.method() + " " + exchange.route());
     }
 
     /** Throws away what the client still sends, for a moment. */

@@ -15,14 +15,14 @@ import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /**
- * Stands between one request and the session that it names. With {@code --http-own-sessions}, it refuses another caller's session to
- * everybody but administrators. It logs whatever may take a lock from somebody else.
+ * Checks the access of one request to the session that it names. With {@code --http-own-sessions}, it refuses another
+ * caller's session to everybody but administrators. It logs whatever may take a lock from somebody else.
  *
  * <p>The caller of a session never changes, so it may be looked up before the change is proposed.
  */
-record SessionAccess(PortAccess door, Exchange exchange, ClientSessions sessions, long session) {
+record SessionAccess(PortAccess portAccess, Exchange exchange, ClientSessions sessions, long session) {
 
-    /** A look that only serves the log must not hold up a release. */
+    /** A lookup that only serves the log must not hold up a release. */
     private static final Duration LOOKUP_TIMEOUT = Duration.ofMillis(500);
 
     Mono<Answer> heartbeat() {
@@ -41,7 +41,7 @@ record SessionAccess(PortAccess door, Exchange exchange, ClientSessions sessions
 
     /** Takes or releases a name. */
     Mono<Answer> change(Mono<Answer> change) {
-        return door.hasTokens()
+        return portAccess.hasTokens()
                 ? admitted(found -> found.filter(this::isForeign).isPresent() ? logged(found, change) : change)
                 : change;
     }
@@ -55,7 +55,7 @@ record SessionAccess(PortAccess door, Exchange exchange, ClientSessions sessions
     }
 
     private boolean isRestricted() {
-        return door.keepsSessionsApart() && !exchange.caller().role().allows(Role.ADMIN);
+        return portAccess.keepsSessionsApart() && !exchange.caller().role().allows(Role.ADMIN);
     }
 
     private boolean isForeign(Session found) {
@@ -72,7 +72,7 @@ record SessionAccess(PortAccess door, Exchange exchange, ClientSessions sessions
         }
         return here.switchIfEmpty(sessions.session(session, Consistency.LINEARIZABLE)) // this member may lag
                 .flatMap(found -> isForeign(found)
-                        ? Mono.error(door.refuseSession(exchange.caller(), exchange.claim(), describe(found)))
+                        ? Mono.error(portAccess.refuseSession(exchange.caller(), exchange.claim(), describe(found)))
                         : change.apply(Optional.of(found)))
                 .defaultIfEmpty(new Answer(Outcome.ENDED, 0));
     }

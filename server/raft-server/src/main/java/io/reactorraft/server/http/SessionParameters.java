@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import reactor.core.publisher.Mono;
 
-/** What a client asks of a new session, in the query or in a JSON body. */
+/** The parameters for a new session, which a client sends in the query or in a JSON body. */
 record SessionParameters(String client, Duration time) {
 
     private static final List<String> NAMES = List.of("client", "time");

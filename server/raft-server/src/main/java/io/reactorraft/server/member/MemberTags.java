@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a member tells the other members of itself. They pass its addresses on to clients. */
+/** The tags with which a member describes itself to the other members. They pass its addresses on to clients. */
 final class MemberTags {
 
     /** A member with the tag {@code reactor-raft.exclusive} refuses a newcomer without that tag, and tells it the value. */

@@ -24,8 +24,8 @@ final class MemoryCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemoryCheck.class);
 
-    /** Between two looks at the quota. */
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    /** The time between two checks of the quota. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /** What a member needs beside its store: the log's newest entries, requests under way, and room for the collector. */
     private static final long BESIDE_THE_STORE = 112L << 20;
@@ -58,12 +58,12 @@ final class MemoryCheck {
         this.warn = warn;
     }
 
-    /** Looks now and then, until it is cancelled; never fails. */
+    /** Checks periodically, until it is cancelled. Never fails. */
     static Mono<Void> run(KeyValueStore store, Scheduler scheduler) {
         MemoryCheck check = new MemoryCheck(
                 store::settings, store::remembered, Runtime.getRuntime().maxMemory(), memory(), LOG::warn);
         check.compareHeap();
-        return Flux.interval(Duration.ZERO, LOOK, scheduler)
+        return Flux.interval(Duration.ZERO, POLL_INTERVAL, scheduler)
                 .onBackpressureDrop()
                 .doOnNext(tick -> check.compareQuota())
                 .then()

@@ -16,7 +16,7 @@ import io.reactorraft.wal.ChronicleLogStore;
 import io.reactorraft.wal.WalConfig;
 import java.util.Map;
 
-/** Makes the node of a member; a seam, so that the server can be tested around one that does as it is told. */
+/** Creates the node of a member. Tests replace this factory to run the server on a node that they control. */
 @FunctionalInterface
 interface Nodes {
 

@@ -25,8 +25,8 @@ final class ReplicaCheck {
     /** Between two questions of a leader. */
     static final Duration INTERVAL = Duration.ofMinutes(1);
 
-    /** Between two looks of a member at whether it was asked. */
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    /** The interval at which a member checks whether it was asked for its hash. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final Replica replica;
     private final ServedState locks;
@@ -48,7 +48,7 @@ final class ReplicaCheck {
         Flux<Void> asking = Flux.interval(INTERVAL, scheduler)
                 .onBackpressureDrop()
                 .concatMap(tick -> check.ask().onErrorComplete(), 1);
-        Flux<Void> reporting = Flux.interval(LOOK, scheduler)
+        Flux<Void> reporting = Flux.interval(POLL_INTERVAL, scheduler)
                 .onBackpressureDrop()
                 .concatMap(tick -> check.report().onErrorComplete(), 1);
         return Flux.merge(asking, reporting).then().onErrorComplete(); // stopped before it began

@@ -107,7 +107,7 @@ public final class Server {
         locks.serve(store);
     }
 
-    /** Where a server listens for clients and for peers, once it started. */
+    /** The addresses at which a started server listens for clients and for peers. */
     public record Ready(String id, HostPort http, HostPort peer) {}
 
     /**
@@ -185,8 +185,8 @@ public final class Server {
     }
 
     private RaftNode<Command, Result> create(HttpApi opened) {
-        RSocketApi face = rsocket.get();
-        Map<String, String> tags = MemberTags.of(config, opened.address(), face == null ? null : face.address());
+        RSocketApi rsocketApi = rsocket.get();
+        Map<String, String> tags = MemberTags.of(config, opened.address(), rsocketApi == null ? null : rsocketApi.address());
         try {
             return nodes.create(config, tags, store, locks, metrics.node());
         } catch (IllegalArgumentException contradictory) {

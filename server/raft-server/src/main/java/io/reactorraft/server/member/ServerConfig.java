@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member, as its operator set it up; checked, so that what is here may be tried.
+ * The validated configuration of one member.
  *
  * @param dataDir where its log lies
  * @param clusterId which cluster it belongs to
@@ -46,7 +46,7 @@ public record ServerConfig(
     }
 
     /**
-     * How fast a member is.
+     * The heartbeat interval and the timeouts of a member.
      *
      * @param heartbeat how often a leader shows that it lives
      * @param electionTimeout how long a follower waits for that
@@ -59,7 +59,7 @@ public record ServerConfig(
                 new Timing(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(10));
     }
 
-    /** When the log is made durable. */
+    /** The fsync policy of the log. */
     public enum Sync {
         /** Before anything is acknowledged, one sync for all that waits. */
         BATCH,
@@ -68,7 +68,7 @@ public record ServerConfig(
     }
 
     /**
-     * Whom a member asks to be let in, whose directory is empty and who is none of the initial cluster.
+     * The settings with which a member whose directory is empty joins or bootstraps its cluster.
      *
      * @param seeds where members listen for peers; empty: nobody
      * @param learner whether it wants no vote
@@ -92,7 +92,7 @@ public record ServerConfig(
     public record Force(String nodeId, long lastIndex, Consumer<String> report) {}
 
     /**
-     * When snapshots are taken.
+     * The thresholds at which snapshots are taken.
      *
      * @param logBytes when the log behind the last one is larger than this, and than that snapshot itself
      * @param entries when so many were applied since the last one; 0: by bytes alone

@@ -16,14 +16,14 @@ import reactor.core.scheduler.Scheduler;
 final class ShortageCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShortageCheck.class);
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private ShortageCheck() {}
 
     /** Until it is cancelled; never fails. */
     static Mono<Void> run(Replica replica, Scheduler scheduler) {
         Set<Shortage> raised = EnumSet.noneOf(Shortage.class);
-        return Flux.interval(LOOK, scheduler)
+        return Flux.interval(POLL_INTERVAL, scheduler)
                 .onBackpressureDrop()
                 .concatMap(tick -> replica.sessions().lists().count().onErrorComplete(), 1)
                 .doOnNext(usage -> tell(replica, raised))

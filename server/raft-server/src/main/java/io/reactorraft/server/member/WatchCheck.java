@@ -15,14 +15,14 @@ import reactor.core.scheduler.Scheduler;
  * <p><b>Threads.</b> All of it runs on the scheduler, which has one thread.
  */
 final class WatchCheck {
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Mono<?> catchUp;
     private final Watches watches;
     private final Scheduler scheduler;
 
-    /** Looks since the first read after the last success; -1: there is no such read. */
-    private long looksInDoubt = -1;
+    /** The number of polls since the first read after the last success, or -1 if there is no such read. */
+    private long pollsInDoubt = -1;
 
     /** @param catchUp completes once the member has applied all that its group had committed at the subscription */
     WatchCheck(Mono<?> catchUp, Watches watches, Scheduler scheduler) {
@@ -33,19 +33,19 @@ final class WatchCheck {
 
     /** Until it is cancelled; never fails. */
     Mono<Void> run() {
-        return Flux.interval(LOOK, scheduler)
+        return Flux.interval(POLL_INTERVAL, scheduler)
                 .onBackpressureDrop()
-                .flatMap(tick -> look())
+                .flatMap(tick -> poll())
                 .then()
                 .onErrorComplete(); // stopped before it began
     }
 
     /** The reads go on after the last watch has ended, so that the next watch on a member that is cut off ends at once. */
-    private Mono<?> look() {
-        if (looksInDoubt < 0 && watches.count() == 0) {
+    private Mono<?> poll() {
+        if (pollsInDoubt < 0 && watches.count() == 0) {
             return Mono.empty();
         }
-        if (LOOK.multipliedBy(++looksInDoubt).compareTo(RequestGate.MAX_STALE_WATCH) >= 0) {
+        if (POLL_INTERVAL.multipliedBy(++pollsInDoubt).compareTo(RequestGate.MAX_STALE_WATCH) >= 0) {
             watches.failAll(Problem.noLeader(
                     "this member has not caught up with a leader for " + RequestGate.MAX_STALE_WATCH.toSeconds()
                             + " s, so the watch is not current",
@@ -54,7 +54,7 @@ final class WatchCheck {
         // Reads overlap, so that a read which went to a lost leader does not hide the next leader.
         return catchUp.timeout(RequestGate.MAX_STALE_WATCH, scheduler)
                 .publishOn(scheduler)
-                .doOnSuccess(index -> looksInDoubt = -1)
+                .doOnSuccess(index -> pollsInDoubt = -1)
                 .onErrorComplete();
     }
 }

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * What guards the ports: counts who was turned away, by port and reason, as {@code raft_refused_total}, and shows when certificates
- * expire. All counters begin at zero, so that the first
- * refusal is an increase. Any thread.
+ * The meters for the security of the ports. They count refused callers by port and reason, as
+ * {@code raft_refused_total}, and show when certificates expire. All counters begin at zero, so that the first refusal
+ * is an increase. Any thread.
  */
 public final class SecurityMeters {
 

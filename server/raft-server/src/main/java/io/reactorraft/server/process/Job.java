@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class Job implements AutoCloseable {
 
-    /** Between two looks at a job that is being ended. */
-    private static final Duration LOOK = Duration.ofMillis(20);
+    /** The time between two scans of a job that is being ended. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** A process that outlives SIGKILL for so long belongs to another user, or hangs in the kernel. */
     private static final Duration DEATH = Duration.ofSeconds(5);
@@ -81,7 +81,7 @@ public final class Job implements AutoCloseable {
      */
     public boolean hasEnded() {
         boolean exited = hasCommandExited();
-        // A look takes time, and misses the child of a process that forks and ends meanwhile. That process shows as an
+        // A scan takes time, and misses the child of a process that forks and ends meanwhile. That process shows as an
         // ended child.
         ended = isQuiet(look()) && exited && isQuiet(look());
         return ended;
@@ -130,7 +130,7 @@ public final class Job implements AutoCloseable {
             if (passed.compareTo(grace.plus(DEATH)) >= 0) {
                 return hasEnded();
             }
-            LockSupport.parkNanos(LOOK.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         return true;
     }

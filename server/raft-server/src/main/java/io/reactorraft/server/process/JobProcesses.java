@@ -14,9 +14,10 @@ import java.util.stream.Collectors;
 /**
  * Tells which processes belong to a job. Process groups cannot: a job may leave its group, and must stay in ours to read the terminal.
  *
- * <p>The job is its command and the command's descendants. A process whose parent has ended is known in three ways: an earlier look saw
- * it; this process has adopted it; or it has the job's mark in its environment. Adoption is proof only if no other orphans can come here.
- * Others can if this is process 1 of a container, or if a shell had children before it became this process by {@code exec}.
+ * <p>The job is its command and the command's descendants. A process whose parent has ended is known in three ways: an
+ * earlier scan saw it; this process has adopted it; or it has the job's mark in its environment. Adoption is proof only
+ * if no other orphans can come here. Others can if this is process 1 of a container, or if a shell had children before
+ * it became this process by {@code exec}.
  *
  * <p>For one thread.
  */
@@ -55,7 +56,7 @@ final class JobProcesses {
     }
 
     /**
-     * What one look showed.
+     * The result of one scan of the process table.
      *
      * @param running the job's processes, parents before their children
      * @param endedChildren of this process, whether of the job or not

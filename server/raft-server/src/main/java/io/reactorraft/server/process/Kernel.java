@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 import jnr.ffi.LibraryLoader;
 import org.jspecify.annotations.Nullable;
 
-/** What Java cannot do with processes: adopt orphans, take their exit codes, and send signals other than SIGTERM and SIGKILL. */
+/**
+ * Provides the operations on processes that Java lacks: adopt orphans, take their exit codes, and send signals other
+ * than SIGTERM and SIGKILL.
+ */
 final class Kernel {
 
     private static final int PR_SET_CHILD_SUBREAPER = 36;
@@ -17,7 +20,9 @@ final class Kernel {
     /** Null: this is not Linux, or no native library can be loaded, as without a folder for temporary files. */
     private final @Nullable LibC libc = load();
 
-    /** Public, since the class that implements it is made by another class loader. */
+    /**
+     * The functions of the C library. The interface is public, because another class loader creates its implementation.
+     */
     public interface LibC {
         int prctl(int option, long second, long third, long fourth, long fifth);
 
@@ -72,7 +77,7 @@ final class Kernel {
         List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", "kill -s \"$0\" \"$@\"", signal.name()));
         pids.forEach(pid -> words.add(pid.toString()));
         try {
-            // The shell is a child of this process, and should be gone before the next look for the job's processes.
+            // The shell is a child of this process, and should be gone before the next scan for the job's processes.
             new ProcessBuilder(words).redirectError(Redirect.DISCARD).start().waitFor(200, TimeUnit.MILLISECONDS);
             return true;
         } catch (IOException noShell) {

@@ -1,7 +1,7 @@
 package io.reactorraft.server.process;
 
 /**
- * A process, as one look at the system showed it.
+ * A process, as one scan of the process table showed it.
  *
  * @param started when it was started, in the system's own unit; tells apart two processes that had the same id
  * @param inForeground whether its terminal sends Ctrl-C to it

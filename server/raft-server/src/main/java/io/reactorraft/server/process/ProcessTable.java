@@ -34,7 +34,7 @@ interface ProcessTable {
         }
     }
 
-    /** Linux's. */
+    /** The process table of Linux, read from {@code /proc}. */
     final class Proc implements ProcessTable {
 
         @Override
@@ -68,7 +68,10 @@ interface ProcessTable {
         }
     }
 
-    /** Java's own, which shows no environments and no terminals. Most likely a SIGINT there is somebody's Ctrl-C. */
+    /**
+     * The process table of Java's own API, which shows no environments and no terminals. Most likely a SIGINT there is
+     * somebody's Ctrl-C.
+     */
     final class Handles implements ProcessTable {
 
         @Override

@@ -15,29 +15,29 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Who is at the other end of a connection. A bearer token stands in the metadata of its SETUP frame, or in that of a request, which
- * then counts for that request alone.
+ * Authenticates and authorizes the client of one connection. A bearer token stands in the metadata of its SETUP frame,
+ * or in that of a request, which then counts for that request alone.
  */
 record ClientAccess(
-        PortAccess door, Channel channel, @Nullable String setupToken) {
+        PortAccess portAccess, Channel channel, @Nullable String setupToken) {
 
     /** Of a new connection; a {@link Problem} where it shows a token that nobody knows. */
-    static ClientAccess of(PortAccess door, Channel channel, ConnectionSetupPayload setup, MetadataFormat format) {
+    static ClientAccess of(PortAccess portAccess, Channel channel, ConnectionSetupPayload setup, MetadataFormat format) {
         String token = setup.hasMetadata() ? format.token(setup.sliceMetadata()) : null;
         if (token != null) {
-            door.identify(PortAccess.claim(channel, token), "a connection");
+            portAccess.identify(PortAccess.claim(channel, token), "a connection");
         }
-        return new ClientAccess(door, channel, token);
+        return new ClientAccess(portAccess, channel, token);
     }
 
     /** Whether the connection itself says who its client is. If not, each request has to. */
     boolean isKnown() {
-        return door.knows(claim(null));
+        return portAccess.knows(claim(null));
     }
 
     /** Refuses the request where its sender may not make it. */
     Caller require(String route, Role needed, @Nullable String token) {
-        return door.admit(claim(token), needed, route);
+        return portAccess.admit(claim(token), needed, route);
     }
 
     /** The same for what may cost another client its lock. The log names the sender. */
@@ -47,7 +47,7 @@ record ClientAccess(
 
     /** Fails once the sender of this request, a stream, may read no more. */
     Mono<Void> dismissal(String route, @Nullable String token) {
-        return door.dismissal(claim(token), Role.READ, route);
+        return portAccess.dismissal(claim(token), Role.READ, route);
     }
 
     private ClientCredentials claim(@Nullable String token) {

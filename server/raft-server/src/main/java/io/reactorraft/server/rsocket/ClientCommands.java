@@ -24,7 +24,10 @@ record ClientCommands(ClientSessions sessions, SessionSecret secret, AtomicRefer
     private static final Result NO_SESSION =
             Result.newBuilder().setOutcome(Result.Outcome.NO_SESSION).build();
 
-    /** The latest session that a connection has shown to be its own. A session's caller never changes, so one look at the state is enough. */
+    /**
+     * The latest session that a connection has shown to be its own. A session's caller never changes, so one read of
+     * the state is enough.
+     */
     record Proof(long session, SessionSecret secret) {}
 
     Mono<Result> propose(Command command) {

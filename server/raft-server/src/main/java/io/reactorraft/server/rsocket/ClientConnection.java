@@ -87,12 +87,12 @@ final class ClientConnection implements DuplexConnection {
         connection.addHandlerLast(new IdleStateHandler(0, patience.toMillis(), 0, TimeUnit.MILLISECONDS));
         connection.addHandlerLast(new Writes());
         this.frames = new TcpDuplexConnection("server", connection);
-        ScheduledFuture<?> looks = connection
+        ScheduledFuture<?> polls = connection
                 .channel()
                 .eventLoop()
                 .scheduleWithFixedDelay(
                         this::endSlowOrUnknown, patience.toMillis(), patience.toMillis(), TimeUnit.MILLISECONDS);
-        connection.channel().closeFuture().addListener(closed -> looks.cancel(false));
+        connection.channel().closeFuture().addListener(closed -> polls.cancel(false));
     }
 
     private void endSlowOrUnknown() {

@@ -18,8 +18,8 @@ final class ClusterRoutes {
     /** The most streams of leadership on one connection. A gateway may open one for each of its users; a leak ends here. */
     static final int MAX_LEADERSHIP_STREAMS = 1_000;
 
-    /** Nothing signals that a member has told its address, so a stream of the cluster looks this often. */
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+    /** No signal reports that a member has announced its address, so a stream of the cluster polls at this interval. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final StreamLimit streams = new StreamLimit(
             MAX_LEADERSHIP_STREAMS,
@@ -52,14 +52,14 @@ final class ClusterRoutes {
     private Flux<ObjectNode> cluster(Request request) {
         request.only(Set.of());
         Replica replica = gate.pass();
-        Flux<Leadership> looks = replica.node()
+        Flux<Leadership> polls = replica.node()
                 .leadership()
-                .switchMap(now -> Flux.interval(BETWEEN_LOOKS)
-                        .map(look -> now)
+                .switchMap(now -> Flux.interval(POLL_INTERVAL)
+                        .map(poll -> now)
                         .startWith(now)
                         .onBackpressureLatest())
                 .takeUntilOther(replica.node().closed().onErrorComplete());
-        return counted(looks.map(now -> Documents.cluster(replica, now))
+        return counted(polls.map(now -> Documents.cluster(replica, now))
                 .distinctUntilChanged()
                 .onBackpressureLatest());
     }

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** How the data of requests and answers is written: the same documents, as text or as binary. */
+/** The encoding of the data of requests and answers: the same documents, as text or as binary. */
 enum DataFormat {
     /** What a client gets that does not ask for anything else. */
     JSON(JsonMapper.builder()),

@@ -13,7 +13,9 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a client writes its route: among other metadata, alone, or as plain text. Spring does all three. */
+/**
+ * The format in which a client sends its route: among other metadata, alone, or as plain text. Spring does all three.
+ */
 enum MetadataFormat {
     /** Of {@code message/x.rsocket.composite-metadata.v0}, and of clients that do not say. */
     COMPOSITE,
@@ -25,7 +27,7 @@ enum MetadataFormat {
     private static final String AUTHENTICATION = WellKnownMimeType.MESSAGE_RSOCKET_AUTHENTICATION.getString();
 
     /**
-     * What a request's metadata says.
+     * The decoded metadata of a request.
      *
      * @param dataType the media type of this request's data; null: as the connection was set up
      * @param token of the one who asks; null: as the connection was set up

@@ -49,13 +49,13 @@ public final class RSocketApi {
 
     /** Opens the port; {@code timeout} is that of every request which is not a stream. */
     public static Mono<RSocketApi> open(
-            HostPort listen, RequestGate gate, String version, Duration timeout, PortAccess door) {
-        return open(listen, gate, version, timeout, door, CoordinationRoutes.MAX_STREAMS);
+            HostPort listen, RequestGate gate, String version, Duration timeout, PortAccess portAccess) {
+        return open(listen, gate, version, timeout, portAccess, CoordinationRoutes.MAX_STREAMS);
     }
 
     /** The same, with room for so many streams of the coordination. */
     static Mono<RSocketApi> open(
-            HostPort listen, RequestGate gate, String version, Duration timeout, PortAccess door, int maxStreams) {
+            HostPort listen, RequestGate gate, String version, Duration timeout, PortAccess portAccess, int maxStreams) {
         return Mono.defer(() -> {
             LoopResources loops = LoopResources.create("raft-rsocket", MAX_EVENT_LOOPS, true);
             Sinks.Empty<Void> ending = Sinks.empty();
@@ -67,8 +67,8 @@ public final class RSocketApi {
                     .port(listen.port())
                     .childOption(ChannelOption.SO_KEEPALIVE, true)
                     .runOn(loops)
-                    .doOnChannelInit((observer, channel, remote) -> door.guard(channel))
-                    .doOnConnection(connection -> accept(connection, gate, door, routes))
+                    .doOnChannelInit((observer, channel, remote) -> portAccess.guard(channel))
+                    .doOnConnection(connection -> accept(connection, gate, portAccess, routes))
                     .bind()
                     .<RSocketApi>map(server -> new RSocketApi(listen.withPort(server.port()), server, loops, ending))
                     .onErrorResume(error -> loops.disposeLater(Duration.ZERO, LAST_ANSWERS)
@@ -78,7 +78,7 @@ public final class RSocketApi {
     }
 
     private static void accept(
-            Connection connection, RequestGate gate, PortAccess door, Function<Routes.Client, Routes> routes) {
+            Connection connection, RequestGate gate, PortAccess portAccess, Function<Routes.Client, Routes> routes) {
         ConnectionLimit connections = gate.connections();
         SocketAddress from = connection.channel().remoteAddress();
         ConnectionLimit.Place place = connections.enter(from);
@@ -92,7 +92,7 @@ public final class RSocketApi {
         SocketAcceptor acceptor = place != ConnectionLimit.Place.REGULAR
                 ? (setup, requester) -> Mono.error(new RejectedSetupException(connections.refusal(place)))
                 : (setup, requester) ->
-                        Mono.fromSupplier(() -> new BoundedRequests(routes.apply(client(client, door, setup))));
+                        Mono.fromSupplier(() -> new BoundedRequests(routes.apply(client(client, portAccess, setup))));
         RSocketServer.create(acceptor)
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
                 .maxInboundPayloadSize(MAX_PAYLOAD_BYTES)
@@ -105,14 +105,14 @@ public final class RSocketApi {
     }
 
     /** What the client says of itself; refuses formats that are not understood, by name. */
-    private static Routes.Client client(ClientConnection connection, PortAccess door, ConnectionSetupPayload setup) {
+    private static Routes.Client client(ClientConnection connection, PortAccess portAccess, ConnectionSetupPayload setup) {
         DataFormat data = DataFormat.of(setup.dataMimeType());
         if (data == null) {
             throw new RejectedSetupException(DataFormat.refusal(setup.dataMimeType()));
         }
         MetadataFormat metadata = MetadataFormat.of(setup.metadataMimeType());
         try {
-            ClientAccess access = ClientAccess.of(door, connection.channel(), setup, metadata);
+            ClientAccess access = ClientAccess.of(portAccess, connection.channel(), setup, metadata);
             connection.setStranger(!access.isKnown());
             return new Routes.Client(connection, data, metadata, access);
         } catch (Problem unknown) {

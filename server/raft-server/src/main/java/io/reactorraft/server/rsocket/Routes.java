@@ -23,8 +23,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * What a connection may ask. Requests fail with the problem as text: {@code REJECTED} where nothing was done, {@code
- * APPLICATION_ERROR} where it may have been.
+ * Dispatches the requests of one connection to their routes. Requests fail with the problem as text: {@code REJECTED}
+ * where nothing was done, {@code APPLICATION_ERROR} where it may have been.
  */
 final class Routes implements RSocket {
 
@@ -34,7 +34,7 @@ final class Routes implements RSocket {
     private final Publisher<?> ending;
     private final Client client;
 
-    /** Who asks, how its data and metadata are written, and what it may do. */
+    /** A client's connection, the formats of its data and metadata, and its permissions. */
     record Client(ClientConnection connection, DataFormat data, MetadataFormat metadata, ClientAccess access) {}
 
     /** All streams end when {@code ending} completes. */

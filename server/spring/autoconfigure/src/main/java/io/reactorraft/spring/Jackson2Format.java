@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How the log holds values as JSON, with Jackson 2. {@link Jackson3Format} writes the same bytes, and reads them alike. */
+/**
+ * Configures Jackson 2 for the JSON format of values in the log. {@link Jackson3Format} writes the same bytes, and
+ * reads them alike.
+ */
 final class Jackson2Format {
     private Jackson2Format() {}
 

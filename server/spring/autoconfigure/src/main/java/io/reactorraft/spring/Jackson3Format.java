@@ -30,7 +30,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 
-/** How the log holds values as JSON, with Jackson 3. {@link Jackson2Format} writes the same bytes, and reads them alike. */
+/**
+ * Configures Jackson 3 for the JSON format of values in the log. {@link Jackson2Format} writes the same bytes, and
+ * reads them alike.
+ */
 final class Jackson3Format {
     private static final JsonFormat.Value TEXT = JsonFormat.Value.forShape(JsonFormat.Shape.STRING);
 

@@ -5,8 +5,8 @@ import io.reactorraft.RaftNode;
 import reactor.core.publisher.Flux;
 
 /**
- * Whether this instance leads. {@link LeaderOnly} and the events go by the bean of this type, so a test or an application can
- * put another one in its place.
+ * Reports whether this instance is the leader. {@link LeaderOnly} and the events go by the bean of this type, so a test
+ * or an application can put another one in its place.
  */
 public interface RaftLeadership {
 

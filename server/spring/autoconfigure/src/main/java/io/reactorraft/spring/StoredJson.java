@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the log holds as JSON, whichever Jackson wrote it. Works on names and values, so both versions share it. */
+/**
+ * Checks the JSON in the log, whichever version of Jackson wrote it. Works on names and values, so both versions share
+ * it.
+ */
 final class StoredJson {
     private static final Pattern FOR_TYPES =
             Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.(datatype|module\\.(paramnames|kotlin))\\..*");

@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * {@code wal.lock}: one store a directory.
+ * The lock on the file {@code wal.lock}, which keeps a second store from opening the directory.
  *
  * <p>The kernel's lock ends with its process, however that ends, and holds across containers that share the disk. What the
  * file says is for people alone.

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** What log and snapshots ask of a disk. Tests override it, for disks that fail or are full when they want it. */
+/**
+ * The disk operations that the log and the snapshots use. Tests override them to simulate a disk that fails or is full.
+ */
 public interface Disk {
 
     /** What a disk may write or not. */

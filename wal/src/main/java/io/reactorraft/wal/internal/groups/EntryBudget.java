@@ -4,7 +4,7 @@ import io.reactorraft.proto.Entry;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Entries that are gathered for somebody, as many as fit into so many bytes of serialised size but at least one. */
+/** Collects entries up to a limit on their serialised size, but always at least one entry. */
 public final class EntryBudget {
     private final long maxBytes;
     private final List<Entry> entries = new ArrayList<>();

@@ -3,7 +3,8 @@ package io.reactorraft.wal.internal.groups;
 import java.util.Arrays;
 
 /**
- * Where on disk the entries of a group lie: not of each one, but waypoints from which a short walk finds it.
+ * A sparse index of the positions of a group's entries on disk. It holds waypoints, from which a short scan finds each
+ * entry.
  *
  * <p>Entries from one waypoint's index up to the next one's lie in this order, in one segment, after that waypoint. One is set at
  * least every {@value #ENTRIES} entries or {@value #BYTES} bytes, at every new segment, after {@value #GAP_BYTES} bytes of other groups,

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One group as it is written, which runs ahead of its {@link GroupView}, what is durable, by at most one batch.
+ * The written state of one group. It is at most one batch ahead of the durable state in its {@link GroupView}.
  *
  * <p>Used on the log's thread alone, except for {@link #view}, {@link #waiting}, {@link #holding} and {@link #groupId}.
  */

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is durable of one group: terms, positions and the newest entries.
+ * The durable state of one group's log: terms, positions and the newest entries.
  *
  * <p><b>Threads.</b> The log's thread changes it once a batch is durable, the loop and the reading thread ask it. One lock
  * guards all; nobody does I/O under it, and no step under it takes longer than copying the waypoints.
@@ -80,7 +80,7 @@ public final class GroupView implements LogView {
         }
     }
 
-    /** Takes note of an entry on disk. Recovery calls it without the lock, as nobody else looks yet. */
+    /** Takes note of an entry on disk. Recovery calls it without the lock, as no other thread reads the view yet. */
     void recover(long entryIndex, long term, long position, int bytes) {
         index.beginRow(position, bytes);
         add(entryIndex, term, position);
@@ -175,7 +175,7 @@ public final class GroupView implements LogView {
     }
 
     /**
-     * Where on disk entries lie in a row.
+     * A range on disk that holds consecutive entries.
      *
      * @param position from where to walk to the first one, as {@link EntryIndex} has it
      * @param end one past the last index that this walk finds

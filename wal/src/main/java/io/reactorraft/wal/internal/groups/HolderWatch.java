@@ -31,23 +31,26 @@ public final class HolderWatch {
 
     public static final int GROWN_SEGMENTS = 4;
 
-    private static final long NANOS_BETWEEN_LOOKS = Duration.ofSeconds(1).toNanos();
+    private static final long POLL_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final long segmentBytes;
     private final LongSupplier nanoTime;
     private final Map<String, Integer> nodes = new ConcurrentHashMap<>();
-    private final AtomicBoolean isLooking = new AtomicBoolean();
-    private Map<String, Since> suspects = Map.of(); // guarded by isLooking
-    private volatile long nextLookNanos;
+    private final AtomicBoolean isPolling = new AtomicBoolean();
+    private Map<String, Since> suspects = Map.of(); // guarded by isPolling
+    private volatile long nextPollNanos;
     private volatile List<Holder> holders = List.of();
 
-    /** When a group was first seen without a node, or with a node and beyond the budget, and what the group kept then. */
+    /**
+     * The time at which a group was first seen without a node, or with a node and over the budget, and the bytes that
+     * the group kept then.
+     */
     private record Since(long nanos, long keptBytes, boolean hasNode) {}
 
     public HolderWatch(long segmentBytes, LongSupplier nanoTime) {
         this.segmentBytes = segmentBytes;
         this.nanoTime = nanoTime;
-        this.nextLookNanos = nanoTime.getAsLong();
+        this.nextPollNanos = nanoTime.getAsLong();
     }
 
     /** See {@link io.reactorraft.spi.LogStore#attach}. */
@@ -68,18 +71,18 @@ public final class HolderWatch {
     /** See {@link io.reactorraft.spi.LogStore#holders}. */
     public List<Holder> holders(List<GroupLog> groups) {
         long now = nanoTime.getAsLong();
-        if (now - nextLookNanos >= 0 && isLooking.compareAndSet(false, true)) {
+        if (now - nextPollNanos >= 0 && isPolling.compareAndSet(false, true)) {
             try {
-                nextLookNanos = now + NANOS_BETWEEN_LOOKS;
-                look(groups, now);
+                nextPollNanos = now + POLL_INTERVAL_NANOS;
+                poll(groups, now);
             } finally {
-                isLooking.set(false);
+                isPolling.set(false);
             }
         }
         return holders;
     }
 
-    private void look(List<GroupLog> groups, long now) {
+    private void poll(List<GroupLog> groups, long now) {
         Map<String, Since> still = new HashMap<>();
         List<Holder> found = new ArrayList<>();
         for (GroupLog group : groups) {

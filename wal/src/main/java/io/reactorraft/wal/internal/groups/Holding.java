@@ -1,7 +1,7 @@
 package io.reactorraft.wal.internal.groups;
 
 /**
- * What one group keeps of the log's files.
+ * The amount of the log's files that one group keeps from being deleted.
  *
  * @param keptBytes of the full segments from the oldest one that the group needs
  * @param heldBytes the part of those that stays for this group and few others, see {@link io.reactorraft.spi.LogStore#heldBytes}

@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The terms of a log as runs: few, however long the log, as a term rarely changes.
+ * The terms of a log's entries, run-length encoded. Terms rarely change, so even a long log has few runs.
  *
  * <p>Invariant: {@code base <= last}. {@code base} is the compaction point, whose term is still known. Not thread-safe.
  */

@@ -3,9 +3,7 @@ package io.reactorraft.wal.internal.snapshots;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/**
- * A snapshot file, byte by byte. All numbers are little-endian.
- */
+/** The byte layout of a snapshot file. All numbers are little-endian. */
 final class SnapshotLayout {
     static final int FORMAT_VERSION = 1;
 

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * How a snapshot's file is called: {@code INDEX-ID.snapshot}, the index in twenty digits so that names sort as snapshots do.
- * Groups share a directory; the head of the file says which one it is of.
+ * Builds and recognises the file names of snapshots, {@code INDEX-ID.snapshot}. The index has twenty digits, so that
+ * names sort in the order of the snapshots. Groups share a directory, and the header of a file names its group.
  */
 public final class SnapshotName {
 

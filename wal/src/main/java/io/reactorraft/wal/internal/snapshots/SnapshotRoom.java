@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * How much of the disk a snapshot may fill: the log beside it needs room for its next segments, or a state that does not
- * fit would stop all writes again and again, at each attempt. Where the log has no room anyway there is nothing to keep
- * for it, and a snapshot is what gives it some.
+ * Limits the disk space that a snapshot may fill. The log needs room for its next segments. Without this limit, a state
+ * that does not fit would stop all writes at each attempt at a snapshot. If the log has no room anyway, nothing is
+ * reserved for it, because a snapshot is the way to free space.
  */
 record SnapshotRoom(Path directory, long reserveBytes, Disk disk, LogStore log) {
 

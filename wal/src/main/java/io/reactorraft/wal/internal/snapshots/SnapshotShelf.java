@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of a directory: which of them count, by the marks of the log, and which go.
+ * Manages the snapshots of a directory. The log's marks decide which snapshots count, and which are deleted.
  *
  * <p>Used on the store's thread alone.
  */

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
 
 /**
- * The places for snapshots that are read or written at a time, and the line of those that wait. A place that is freed goes to the first in
- * the line.
+ * Limits how many snapshots are read or written at a time, and queues the others. A place that is freed goes to the
+ * first in the line.
  *
  * <p>A quarter of the places is kept from reads, and a quarter from writes. Otherwise two members could fill all places with snapshots that
  * they send to each other, and neither could receive one.

@@ -13,7 +13,7 @@ public final class Call {
     private volatile boolean concluded;
     private volatile @Nullable Failure lastFailure;
 
-    /** What a second copy of the request would do. */
+    /** The effect that sending the request a second time would have. */
     public enum Effect {
         /** The request changes nothing. */
         READ,

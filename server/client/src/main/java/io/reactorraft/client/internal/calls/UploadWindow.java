@@ -3,8 +3,8 @@ package io.reactorraft.client.internal.calls;
 import java.time.Duration;
 
 /**
- * How many bytes of writes may be under way. A heartbeat follows them in the connection, so the window holds what the servers answer within
- * {@link #MAX_DELAY}. One thread at a time.
+ * Limits the bytes of writes that are in flight. A heartbeat follows them in the connection, so the window holds what
+ * the servers answer within {@link #MAX_DELAY}. One thread at a time.
  */
 final class UploadWindow {
 

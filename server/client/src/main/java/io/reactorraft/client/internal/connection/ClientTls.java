@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Where the client's keys and certificates come from. Sources are called on threads that may block. */
+/** The sources of the client's keys and certificates. Sources are called on threads that may block. */
 public final class ClientTls {
     private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 

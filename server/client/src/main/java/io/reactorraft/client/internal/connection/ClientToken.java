@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** Where the client's token comes from. Sources are called on threads that may block. No message shows the token. */
+/** The sources of the client's token. Sources are called on threads that may block. No message shows the token. */
 public final class ClientToken {
     public static final int MAX_FILE_BYTES = 8 << 10;
 

@@ -55,7 +55,7 @@ public final class Connection {
     private volatile boolean earlierRelease;
     private volatile int era;
 
-    /** What a request of one route carries beside its data. */
+    /** The encoded metadata for the requests of one route, and the token in it. */
     private record Metadata(@Nullable String token, ByteString bytes) {}
 
     /**

@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import reactor.core.publisher.Mono;
 
-/** Why one try failed: a server's problem document, or a fault of the connection. Callers see {@link #toError} instead. */
+/**
+ * The failure of one attempt at a request: a server's problem document, or a fault of the connection. Callers see
+ * {@link #toError} instead.
+ */
 public final class Failure extends RuntimeException {
     public static final String NOT_FOUND = "not-found";
     public static final String PRECONDITION = "precondition";

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Looks hosts up. Java knows every source of names that the system has, but keeps an answer for 30 s. DNS shows at once where a pod is. */
+/**
+ * Resolves host names. Java knows every source of names that the system has, but keeps an answer for 30 s. DNS shows at
+ * once where a pod is.
+ */
 public record HostNames(Source java, Source dns) {
 
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(2);

@@ -5,7 +5,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
-/** How a client reaches servers. Its publishers fail with a {@link Failure} alone. */
+/**
+ * Resolves the addresses of servers and connects to them for a client. Its publishers fail with a {@link Failure}
+ * alone.
+ */
 public interface Network {
 
     /** The thread of the sockets, on which the client also keeps its state and its timers. */

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where a server listens for RSocket clients.
+ * The address at which a server listens for RSocket clients.
  *
  * @param host a name or an address, without brackets
  */

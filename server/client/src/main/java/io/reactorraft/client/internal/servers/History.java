@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tells a cluster from other clusters, as one server says it.
+ * The identity of a cluster, as one of its servers reports it.
  *
  * @param id null: the server is of release 0.4 or earlier. Empty: the server has no history yet
  * @param generation how often a new cluster was forced from one member

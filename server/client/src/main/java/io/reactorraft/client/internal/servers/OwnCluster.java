@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Two clusters would each grant the same lock. So the first cluster that answers is the client's cluster, until an operator restores it or
- * forces it to begin anew. On the client's loop.
+ * Keeps a client from using two clusters, which would each grant the same lock. So the first cluster that answers is
+ * the client's cluster, until an operator restores it or forces it to begin anew. On the client's loop.
  */
 final class OwnCluster {
 

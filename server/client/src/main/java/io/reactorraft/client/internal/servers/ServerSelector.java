@@ -51,7 +51,7 @@ public final class ServerSelector {
 
     private record LookUp(ServerAddress address, boolean isPastCache) {}
 
-    /** Is asked and told on the loop. */
+    /** The callbacks of the selector, which run on the client's loop. */
     interface Listener {
         /** Whether a search that began beside this connection, or beside none, should go on. */
         boolean wants(@Nullable Connection replaced);

@@ -26,8 +26,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The leaderships that this process has or wants. All work for one name shares a claim, which is released when the last work has ended.
- * Thread-safe; no code of the application runs under the monitor.
+ * The leaderships that this process has or wants. All work for one name shares a request, which is released when the
+ * last work has ended. Thread-safe; no code of the application runs under the monitor.
  */
 public final class Leaderships {
     private static final Logger LOG = LoggerFactory.getLogger(Leaderships.class);
@@ -38,19 +38,22 @@ public final class Leaderships {
     /** The last candidacy of a name is the current one. Those before it are lost or given up, and their work is still ending. */
     private final Map<String, Deque<Candidacy>> candidacies = new HashMap<>();
 
-    /** A claim, and how many runs of work share it. */
+    /** A request, and how many runs of work share it. */
     private static final class Candidacy {
-        private final LockRequest claim;
+        private final LockRequest request;
         private final Set<LockedWork<?>> subscribed = new HashSet<>();
         private int runs; // those that are subscribed, and those that are still ending
 
-        Candidacy(LockRequest claim) {
-            this.claim = claim;
+        Candidacy(LockRequest request) {
+            this.request = request;
         }
 
-        /** New work must not join a claim that is given up, or it would run beside the old work with the same fencing token. */
+        /**
+         * New work must not join a request that is given up, or it would run beside the old work with the same fencing
+         * token.
+         */
         boolean isOpen() {
-            return !subscribed.isEmpty() && claim.state() != LockRequest.State.OVER;
+            return !subscribed.isEmpty() && request.state() != LockRequest.State.OVER;
         }
     }
 
@@ -82,8 +85,8 @@ public final class Leaderships {
 
     /** What this process has of the leadership now, as far as it can know. */
     Optional<Grant> current(String name) {
-        LockRequest claim = latest(name);
-        return claim != null && owner.holds(claim) ? Optional.ofNullable(claim.grant()) : Optional.empty();
+        LockRequest request = latest(name);
+        return request != null && owner.holds(request) ? Optional.ofNullable(request.grant()) : Optional.empty();
     }
 
     /** Completes once all work that has lost this leadership has ended. */
@@ -94,8 +97,8 @@ public final class Leaderships {
 
     private synchronized List<Mono<Void>> ending(String name) {
         return candidacies.getOrDefault(name, new ArrayDeque<>()).stream()
-                .filter(each -> each.claim.state() == LockRequest.State.OVER)
-                .map(each -> each.claim.returned())
+                .filter(each -> each.request.state() == LockRequest.State.OVER)
+                .map(each -> each.request.returned())
                 .toList();
     }
 
@@ -107,33 +110,33 @@ public final class Leaderships {
 
     private synchronized @Nullable LockRequest latest(String name) {
         Deque<Candidacy> all = candidacies.get(name);
-        return all == null ? null : all.getLast().claim;
+        return all == null ? null : all.getLast().request;
     }
 
     private synchronized <T> LockedWork<T> join(
             String name, Function<? super Grant, ? extends Publisher<? extends T>> source) {
         Deque<Candidacy> all = candidacies.computeIfAbsent(name, first -> new ArrayDeque<>(1));
         if (all.isEmpty() || !all.getLast().isOpen()) {
-            LockRequest claim = new LockRequest(Kind.LEADERSHIP, name, AcquireTimeout.UNLIMITED, null);
-            logChanges(claim);
-            all.add(new Candidacy(owner.claim(claim)));
+            LockRequest request = new LockRequest(Kind.LEADERSHIP, name, AcquireTimeout.UNLIMITED, null);
+            logChanges(request);
+            all.add(new Candidacy(owner.claim(request)));
         }
         Candidacy current = all.getLast();
-        LockedWork<T> work = new LockedWork<>(current.claim, source, workers);
+        LockedWork<T> work = new LockedWork<>(current.request, source, workers);
         current.subscribed.add(work);
         current.runs++;
         return work;
     }
 
-    private void logChanges(LockRequest claim) {
-        claim.granted().onErrorComplete().subscribe(grant -> {
-            LOG.info("{} has the leadership '{}', with the fencing token {}", owner.id(), claim.name(), grant.fence());
-            claim.returned().subscribe(nothing -> {}, impossible -> {}, () -> {
-                RaftException loss = claim.loss();
+    private void logChanges(LockRequest request) {
+        request.granted().onErrorComplete().subscribe(grant -> {
+            LOG.info("{} has the leadership '{}', with the fencing token {}", owner.id(), request.name(), grant.fence());
+            request.returned().subscribe(nothing -> {}, impossible -> {}, () -> {
+                RaftException loss = request.loss();
                 if (loss == null || loss instanceof RaftException.Stopped) {
-                    LOG.info("{} has given up the leadership '{}'", owner.id(), claim.name());
+                    LOG.info("{} has given up the leadership '{}'", owner.id(), request.name());
                 } else {
-                    LOG.warn("{} has lost the leadership '{}': {}", owner.id(), claim.name(), loss.getMessage());
+                    LOG.warn("{} has lost the leadership '{}': {}", owner.id(), request.name(), loss.getMessage());
                 }
             });
         });
@@ -143,16 +146,16 @@ public final class Leaderships {
         candidacies.getOrDefault(work.claim().name(), new ArrayDeque<>()).forEach(each -> each.subscribed.remove(work));
     }
 
-    private synchronized void leave(LockRequest claim) {
-        Deque<Candidacy> all = Objects.requireNonNull(candidacies.get(claim.name()));
+    private synchronized void leave(LockRequest request) {
+        Deque<Candidacy> all = Objects.requireNonNull(candidacies.get(request.name()));
         Candidacy left =
-                all.stream().filter(each -> each.claim == claim).findFirst().orElseThrow();
+                all.stream().filter(each -> each.request == request).findFirst().orElseThrow();
         if (--left.runs == 0) {
             all.remove(left);
             if (all.isEmpty()) {
-                candidacies.remove(claim.name());
+                candidacies.remove(request.name());
             }
-            owner.release(claim);
+            owner.release(request);
         }
     }
 }

@@ -36,7 +36,7 @@ public final class LocalLock implements FencedLock {
     private final ThreadHolds threads;
     private final @Nullable AcquireTimeout patience;
 
-    /** In the context of work under locks: those that it has. */
+    /** The locks under which work runs, as they are kept in its Reactor context. */
     private record Held(LockOwner owner, String name) {}
 
     /** @param patience null: {@link #within} was not called */
@@ -71,7 +71,7 @@ public final class LocalLock implements FencedLock {
                                         + "' by blocking() already, and would wait for itself: take it once, around all that needs it"));
             }
             return Mono.usingWhen(
-                            Mono.fromSupplier(() -> new LockedWork<T>(claim(), work, workers)),
+                            Mono.fromSupplier(() -> new LockedWork<T>(request(), work, workers)),
                             this::run,
                             this::release)
                     .contextWrite(changed -> changed.put(Held.class, held));
@@ -82,21 +82,21 @@ public final class LocalLock implements FencedLock {
         return new HashSet<>(context.getOrDefault(Held.class, Set.of()));
     }
 
-    private LockRequest claim() {
+    private LockRequest request() {
         return owner.claim(
                 new LockRequest(Kind.LOCK, name, Objects.requireNonNullElse(patience, AcquireTimeout.UNLIMITED), null));
     }
 
     private <T> Mono<T> run(LockedWork<T> work) {
-        LockRequest claim = work.claim();
-        return claim.granted()
-                .onErrorResume(TimeoutException.class, late -> claim.isTaken() ? namingHolder(late) : Mono.error(late))
+        LockRequest request = work.claim();
+        return request.granted()
+                .onErrorResume(TimeoutException.class, late -> request.isTaken() ? namingHolder(late) : Mono.error(late))
                 .flatMap(grant -> {
                     Mono<T> lost = work.lost()
-                            .flatMap(why -> Mono.error(work.abandon() ? why : LockOwner.lostDuringWork(claim)));
+                            .flatMap(why -> Mono.error(work.abandon() ? why : LockOwner.lostDuringWork(request)));
                     // After a pause of the process the work may end before the owner's thread has noticed the loss.
                     Mono<T> stillHeld = Mono.defer(
-                            () -> owner.holds(claim) ? Mono.empty() : Mono.error(LockOwner.lostDuringWork(claim)));
+                            () -> owner.holds(request) ? Mono.empty() : Mono.error(LockOwner.lostDuringWork(request)));
                     Mono<T> done = work.begin(grant)
                             .onErrorMap(RaftException.Stopped.class, this::stoppedHalfway)
                             .concatWith(stillHeld)

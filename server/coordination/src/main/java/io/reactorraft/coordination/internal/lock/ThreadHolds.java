@@ -21,13 +21,13 @@ public final class ThreadHolds {
 
     private record Key(String name, Thread thread) {}
 
-    /** Only its thread uses it. */
+    /** One thread's hold of a lock. Only that thread uses it. */
     private static final class Hold {
-        private final LockRequest claim;
+        private final LockRequest request;
         private int count = 1;
 
-        Hold(LockRequest claim) {
-            this.claim = claim;
+        Hold(LockRequest request) {
+            this.request = request;
         }
     }
 
@@ -45,22 +45,22 @@ public final class ThreadHolds {
         Key key = new Key(name, Thread.currentThread());
         Hold held = holds.get(key);
         if (held != null) {
-            requireHeld(held.claim);
+            requireHeld(held.request);
             held.count++;
             return true;
         }
-        LockRequest claim = owner.claim(new LockRequest(Kind.LOCK, name, patience, Thread.currentThread()));
+        LockRequest request = owner.claim(new LockRequest(Kind.LOCK, name, patience, Thread.currentThread()));
         boolean taken = false;
         try {
-            CompletableFuture<Grant> granted = claim.granted().toFuture();
+            CompletableFuture<Grant> granted = request.granted().toFuture();
             taken = interruptible ? isGranted(granted) : isGrantedUninterrupted(granted);
         } finally {
             if (!taken) {
-                owner.release(claim);
+                owner.release(request);
             }
         }
         if (taken) {
-            holds.put(key, new Hold(claim));
+            holds.put(key, new Hold(request));
         }
         return taken;
     }
@@ -100,9 +100,9 @@ public final class ThreadHolds {
 
     /** As {@code FencedLock.fence}. */
     long fence(String name) {
-        LockRequest claim = hold(new Key(name, Thread.currentThread())).claim;
-        requireHeld(claim);
-        return Objects.requireNonNull(claim.grant()).fence();
+        LockRequest request = hold(new Key(name, Thread.currentThread())).request;
+        requireHeld(request);
+        return Objects.requireNonNull(request.grant()).fence();
     }
 
     /** Gives the lock back, if the thread has not taken it more often. Completes once others can have it; null: it still has it. */
@@ -115,10 +115,10 @@ public final class ThreadHolds {
             return null;
         }
         holds.remove(key);
-        boolean lost = !owner.holds(held.claim);
-        CompletableFuture<Void> free = owner.releaseForThread(held.claim).toFuture();
+        boolean lost = !owner.holds(held.request);
+        CompletableFuture<Void> free = owner.releaseForThread(held.request).toFuture();
         if (lost) {
-            throw LockOwner.lostDuringWork(held.claim);
+            throw LockOwner.lostDuringWork(held.request);
         }
         return free;
     }
@@ -131,9 +131,9 @@ public final class ThreadHolds {
         return held;
     }
 
-    private void requireHeld(LockRequest claim) {
-        if (!owner.holds(claim)) {
-            throw LockOwner.lostDuringWork(claim);
+    private void requireHeld(LockRequest request) {
+        if (!owner.holds(request)) {
+            throw LockOwner.lostDuringWork(request);
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** What the coordination needs of the node that it runs on. */
+/** The operations that the coordination needs from the node on which it runs. */
 public interface Group {
 
     /** The id of this instance. */

@@ -30,7 +30,7 @@ record KeyExpiry(Group group, Workers workers, LongSupplier firstDeadlineMillis,
 
     /** Runs until it is cancelled. */
     Mono<Void> run() {
-        return Mono.defer(this::look)
+        return Mono.defer(this::poll)
                 .doOnError(error ->
                         LOG.debug("{} could not delete the keys that are due, and tries again", group.id(), error))
                 .onErrorReturn(SHORT_PAUSE)
@@ -39,8 +39,8 @@ record KeyExpiry(Group group, Workers workers, LongSupplier firstDeadlineMillis,
                 .then();
     }
 
-    /** Answers the pause until the next look. */
-    private Mono<Duration> look() {
+    /** Returns the pause until the next poll. */
+    private Mono<Duration> poll() {
         long deadline = firstDeadlineMillis.getAsLong();
         return deadline == KeyTable.NO_DEADLINE
                 ? Mono.just(MAX_PAUSE)

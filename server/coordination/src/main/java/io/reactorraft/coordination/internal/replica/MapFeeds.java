@@ -44,7 +44,7 @@ final class MapFeeds implements StateListener {
                 sink -> {
                     Disposable.Composite subscription = Disposables.composite();
                     sink.onDispose(subscription);
-                    // The look and the subscription are one step of the apply thread, so no change falls between them.
+                    // The read and the subscription are one step of the apply thread, so no change falls between them.
                     subscription.add(group.read(Consistency.STALE, state -> {
                                 sink.next(MapUpdate.whole(state.entries()));
                                 Runnable leave = maps.add(topic, sink);

@@ -24,8 +24,8 @@ import reactor.core.publisher.Flux;
  * while a program leads that does not use locks. The leader notes a long silence in the log, so that a restart does not lose the count.
  */
 final class SessionExpiry {
-    /** How often it looks in the time of a session. */
-    private static final int LOOKS = 15;
+    /** The number of polls within the time of one session. */
+    private static final int POLLS = 15;
 
     /** No session outlives so many times its time without a heartbeat. */
     private static final int MAX_SILENCE = 2;
@@ -64,11 +64,11 @@ final class SessionExpiry {
     }
 
     void start() {
-        Duration pause = sessionTime.dividedBy(LOOKS);
+        Duration pause = sessionTime.dividedBy(POLLS);
         running.update(Flux.interval(pause, pause, workers.owner())
                 .onBackpressureDrop()
                 .concatMap(
-                        look -> group.read(Consistency.STALE, SessionExpiry::beats)
+                        poll -> group.read(Consistency.STALE, SessionExpiry::beats)
                                 .onErrorComplete() // it fails while this replica has halted
                                 .publishOn(workers.owner()),
                         1)
@@ -110,7 +110,7 @@ final class SessionExpiry {
         if (silent >= MAX_SILENCE * time || (led && Math.min(silent, now - ledSince) >= time)) {
             propose(ending, id, Commands.end(id, beat.number));
         } else if (led && silent - Math.max(noted, seen.proposed) >= time / 2) {
-            seen.proposed = silent; // version 1 notes nothing, and is not asked at every look
+            seen.proposed = silent; // version 1 notes nothing, and is not asked at every poll
             propose(noting, id, Commands.silence(id, beat.number, (int) TimeUnit.NANOSECONDS.toMillis(silent)));
         }
     }

@@ -38,19 +38,19 @@ final class SessionFeeds implements StateListener {
     /** As {@link io.reactorraft.coordination.backend.Backend#news}. */
     Flux<SessionNews> of(long session) {
         return Flux.<SessionNews>create(sink -> {
-                    // First the subscription, then the look at the state, so that nothing falls between the two.
+                    // Subscribe first and read the state afterwards, so that no change falls between the two.
                     Runnable leave = sessions.add(session, sink);
-                    var look = look(session, sink::next).subscribe(done -> {}, sink::error);
+                    var reading = readState(session, sink::next).subscribe(done -> {}, sink::error);
                     sink.onDispose(() -> {
                         leave.run();
-                        look.dispose();
+                        reading.dispose();
                     });
                 })
                 .onBackpressureBuffer(MAX_WAITING, BufferOverflowStrategy.ERROR)
                 .takeUntilOther(group.ended());
     }
 
-    private Mono<Boolean> look(long session, Consumer<SessionNews> told) {
+    private Mono<Boolean> readState(long session, Consumer<SessionNews> told) {
         return group.read(Consistency.STALE, state -> {
                     recall(session, state, told);
                     return true;

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.FluxSink;
 
-/** Subscribers by what they follow, so that an event costs nothing for those of other topics. Thread-safe. */
+/** Indexes subscribers by topic, so that an event costs nothing for the subscribers of other topics. Thread-safe. */
 final class Topics<K, T> {
     private final Map<K, Map<Long, FluxSink<T>>> subscribers = new ConcurrentHashMap<>();
 

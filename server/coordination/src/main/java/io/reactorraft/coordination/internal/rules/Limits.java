@@ -2,7 +2,7 @@ package io.reactorraft.coordination.internal.rules;
 
 import java.time.Duration;
 
-/** What the replicated state is bounded by. Every replica must refuse the same command, so these are not settings. */
+/** The limits of the replicated state. Every replica must refuse the same command, so these are not settings. */
 public final class Limits {
     /** Characters of the name of a lock or leadership, of a key and of an instance. */
     public static final int MAX_NAME = 512;

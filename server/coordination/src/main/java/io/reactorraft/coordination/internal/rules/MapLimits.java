@@ -3,7 +3,10 @@ package io.reactorraft.coordination.internal.rules;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 
-/** Rejects what no shared map takes. Members and clients have the same limits, so an application can change from one form to the other. */
+/**
+ * Rejects input that exceeds the limits of a shared map. Members and clients have the same limits, so an application
+ * can change from one form to the other.
+ */
 public final class MapLimits {
     private MapLimits() {}
 

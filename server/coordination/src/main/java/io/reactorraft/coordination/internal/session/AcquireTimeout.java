@@ -8,8 +8,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * How long a caller waits for a lock. As with {@link java.util.concurrent.locks.Lock#tryLock(long, TimeUnit)}, a free lock is acquired
- * however short the wait is. So a short wait lasts until the group has said whether the lock is free, up to {@link #FIRST_ANSWER}.
+ * The time for which a caller waits for a lock. As with
+ * {@link java.util.concurrent.locks.Lock#tryLock(long, TimeUnit)}, a free lock is acquired however short the wait is.
+ * So a short wait lasts until the group has said whether the lock is free, up to {@link #FIRST_ANSWER}.
  *
  * @param nanos 0: the lock is taken only if it is free
  */
@@ -36,36 +37,36 @@ public record AcquireTimeout(long nanos) {
         return nanos == Long.MAX_VALUE;
     }
 
-    /** Refuses the claim when its time is over. On the owner's thread. */
-    void enforce(LockRequest claim, Scheduler owner) {
+    /** Refuses the request when its time is over. On the owner's thread. */
+    void enforce(LockRequest request, Scheduler owner) {
         if (!isUnlimited()) {
-            over(claim, owner)
-                    .takeUntilOther(claim.decided())
-                    .subscribe(over -> claim.refuse(isNone() ? unanswered(claim) : late(claim)));
+            over(request, owner)
+                    .takeUntilOther(request.decided())
+                    .subscribe(over -> request.refuse(isNone() ? unanswered(request) : late(request)));
         }
     }
 
-    private Mono<Long> over(LockRequest claim, Scheduler owner) {
+    private Mono<Long> over(LockRequest request, Scheduler owner) {
         Duration limit = isNone() ? LATEST_ANSWER : Duration.ofNanos(nanos);
         Mono<Long> over = Mono.delay(limit, owner);
         return limit.compareTo(FIRST_ANSWER) >= 0
                 ? over
-                : Mono.firstWithSignal(over.delayUntil(tick -> claim.taken()), Mono.delay(FIRST_ANSWER, owner));
+                : Mono.firstWithSignal(over.delayUntil(tick -> request.taken()), Mono.delay(FIRST_ANSWER, owner));
     }
 
-    private static RaftException unanswered(LockRequest claim) {
+    private static RaftException unanswered(LockRequest request) {
         return new RaftException.Overloaded(
-                "the group did not say within " + LATEST_ANSWER.toSeconds() + " s whether the lock '" + claim.name()
+                "the group did not say within " + LATEST_ANSWER.toSeconds() + " s whether the lock '" + request.name()
                         + "' is free",
                 Duration.ofSeconds(1));
     }
 
-    private TimeoutException late(LockRequest claim) {
-        String late = "the lock '" + claim.name() + "' was not acquired within " + Duration.ofNanos(nanos);
-        if (claim.isTaken()) {
+    private TimeoutException late(LockRequest request) {
+        String late = "the lock '" + request.name() + "' was not acquired within " + Duration.ofNanos(nanos);
+        if (request.isTaken()) {
             return new TimeoutException(late);
         }
-        Throwable obstacle = claim.obstacle();
+        Throwable obstacle = request.obstacle();
         return new TimeoutException(
                 late + ": " + (obstacle == null ? "the group has not answered" : obstacle.getMessage()));
     }

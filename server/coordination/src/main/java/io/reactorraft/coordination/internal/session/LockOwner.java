@@ -29,11 +29,11 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * This process as an owner of locks and leaderships: its claims, and the session to which they belong.
+ * This process as an owner of locks and leaderships: its requests, and the session to which they belong.
  *
- * <p>Each claim is released in the end, whatever became of it. The group refuses a claim that was released, also if the question comes
- * after the release. So a claim that was cancelled never holds a name. Neither a claim nor its session is given back while work runs under
- * the claim. All state belongs to the owner's thread.
+ * <p>Each request is released in the end, whatever became of it. The group refuses a request that was released, even if
+ * the command to acquire comes after the release. So a request that was cancelled never holds a name. Neither a request
+ * nor its session is given back while work runs under the request. All state belongs to the owner's thread.
  */
 public final class LockOwner implements SessionKeeper.Listener {
     /** Names that a process may have, wait for and give back at a time. */
@@ -47,10 +47,10 @@ public final class LockOwner implements SessionKeeper.Listener {
     private final Backend backend;
     private final Workers workers;
     private final Duration sessionTime;
-    private final int maxClaims;
+    private final int maxRequests;
     private final SessionKeeper keeper;
     private final CommandQueue commands;
-    private final Map<Long, LockRequest> claims = new LinkedHashMap<>(); // in the order in which they ask
+    private final Map<Long, LockRequest> requests = new LinkedHashMap<>(); // in the order in which they ask
     private final Set<LockRequest> lostWork = new HashSet<>(); // lost, and not yet released by their callers
     private final Disposable.Swap news = Disposables.swap();
     private long numbers;
@@ -60,11 +60,11 @@ public final class LockOwner implements SessionKeeper.Listener {
     private volatile boolean ending;
     private volatile LongConsumer sessionListener = session -> {};
 
-    public LockOwner(Backend backend, Workers workers, Duration sessionTime, int maxClaims) {
+    public LockOwner(Backend backend, Workers workers, Duration sessionTime, int maxRequests) {
         this.backend = backend;
         this.workers = workers;
         this.sessionTime = sessionTime;
-        this.maxClaims = maxClaims;
+        this.maxRequests = maxRequests;
         this.keeper = new SessionKeeper(backend, workers, sessionTime, this);
         this.commands = new CommandQueue(backend, workers.owner());
     }
@@ -94,7 +94,7 @@ public final class LockOwner implements SessionKeeper.Listener {
     public Mono<Void> leave() {
         return Mono.defer(() -> {
                     ending = true;
-                    List<LockRequest> all = List.copyOf(claims.values());
+                    List<LockRequest> all = List.copyOf(requests.values());
                     all.forEach(this::giveUp);
                     return Mono.when(all.stream().map(LockRequest::returned).toList())
                             .then(Mono.defer(() -> keeper.leave(stopped())));
@@ -103,8 +103,8 @@ public final class LockOwner implements SessionKeeper.Listener {
     }
 
     /**
-     * The node has left its group, and goes on: gives the session up, and cancels all work. Claims that wait are asked for again in the next
-     * group. On any thread.
+     * The node has left its group, and goes on: gives the session up, and cancels all work. Requests that wait are
+     * asked for again in the next group. On any thread.
      *
      * @return completes when all work has ended, also that of a session that was lost before. Nobody can cancel the work of a thread, so a
      *     thread gets the time of a session, as when its process is cut off
@@ -113,22 +113,22 @@ public final class LockOwner implements SessionKeeper.Listener {
         return Mono.defer(() -> {
                     keeper.leaveMembership();
                     return Mono.when(lostWork.stream()
-                            .map(claim -> claim.thread() == null
-                                    ? claim.returned()
-                                    : claim.returned().timeout(sessionTime, Mono.empty(), workers.owner()))
+                            .map(request -> request.thread() == null
+                                    ? request.returned()
+                                    : request.returned().timeout(sessionTime, Mono.empty(), workers.owner()))
                             .toList());
                 })
                 .subscribeOn(workers.owner());
     }
 
-    /** Its caller releases the claim then, unless the caller is a thread that has ended. */
-    private void giveUp(LockRequest claim) {
-        claim.refuse(stopped());
-        Thread thread = claim.thread();
+    /** Its caller releases the request then, unless the caller is a thread that has ended. */
+    private void giveUp(LockRequest request) {
+        request.refuse(stopped());
+        Thread thread = request.thread();
         if (thread == null) {
-            claim.lose(stopped());
+            request.lose(stopped());
         } else if (!thread.isAlive()) {
-            end(claim);
+            end(request);
         }
     }
 
@@ -137,14 +137,14 @@ public final class LockOwner implements SessionKeeper.Listener {
         workers.owner().schedule(() -> {
             ending = true;
             keeper.leave(stopped());
-            for (LockRequest claim : List.copyOf(claims.values())) {
-                claim.refuse(stopped());
-                forget(claim);
+            for (LockRequest request : List.copyOf(requests.values())) {
+                request.refuse(stopped());
+                forget(request);
             }
         });
     }
 
-    /** Whether the node stops, and every further claim is refused. On any thread. */
+    /** Whether the node stops, and every further request is refused. On any thread. */
     public boolean isEnding() {
         return ending;
     }
@@ -154,29 +154,30 @@ public final class LockOwner implements SessionKeeper.Listener {
     }
 
     /** Asks for a name. Must be followed by {@link #release}. On any thread. */
-    public LockRequest claim(LockRequest claim) {
-        workers.owner().schedule(() -> begin(claim));
-        return claim;
+    public LockRequest claim(LockRequest request) {
+        workers.owner().schedule(() -> begin(request));
+        return request;
     }
 
     /**
-     * Gives a name back, or gives up waiting for it, at once. The work under the claim must have ended. On any thread.
+     * Gives a name back, or gives up waiting for it, at once. The work under the request must have ended. On any
+     * thread.
      *
      * @return completes where the application may be told; never fails
      */
-    public Mono<Void> release(LockRequest claim) {
-        return releaseForThread(claim).publishOn(workers.signals());
+    public Mono<Void> release(LockRequest request) {
+        return releaseForThread(request).publishOn(workers.signals());
     }
 
     /** As {@link #release}, but completes on the owner's thread. That is enough to wake a thread, and runs no code of the application. */
-    public Mono<Void> releaseForThread(LockRequest claim) {
-        workers.owner().schedule(() -> end(claim));
-        return claim.released();
+    public Mono<Void> releaseForThread(LockRequest request) {
+        workers.owner().schedule(() -> end(request));
+        return request.released();
     }
 
     /** Whether this process has the name, as far as it can know. On any thread. */
-    public boolean holds(LockRequest claim) {
-        return claim.state() == LockRequest.State.HELD && keeper.isTrusted(claim.session());
+    public boolean holds(LockRequest request) {
+        return request.state() == LockRequest.State.HELD && keeper.isTrusted(request.session());
     }
 
     /** Whether this process has lost a session, and has not had the next one for so long yet. On any thread. */
@@ -184,10 +185,13 @@ public final class LockOwner implements SessionKeeper.Listener {
         return keeper.isBackForLessThan(time);
     }
 
-    /** For a lost claim: how long its session may still last, if an operator has freed this very lock. Never fails. On any thread. */
-    public Mono<Duration> graceIfFreed(LockRequest claim) {
-        Grant grant = claim.grant();
-        if (grant == null || !keeper.wasTakenAway(claim.session())) {
+    /**
+     * For a lost request: how long its session may still last, if an operator has freed this very lock. Never fails. On
+     * any thread.
+     */
+    public Mono<Duration> graceIfFreed(LockRequest request) {
+        Grant grant = request.grant();
+        if (grant == null || !keeper.wasTakenAway(request.session())) {
             return Mono.empty();
         }
         return backend.ask(Query.newBuilder().setFreed(grant.fence()).build(), Consistency.LINEARIZABLE)
@@ -197,145 +201,145 @@ public final class LockOwner implements SessionKeeper.Listener {
                 .map(isFreed -> keeper.remainder());
     }
 
-    /** The error for work that has begun under a claim which this process no longer {@link #holds}. On any thread. */
-    public static RaftException lostDuringWork(LockRequest claim) {
-        RaftException loss = Objects.requireNonNullElseGet(claim.loss(), SessionKeeper::outOfTouch);
+    /** The error for work that has begun under a request which this process no longer {@link #holds}. On any thread. */
+    public static RaftException lostDuringWork(LockRequest request) {
+        RaftException loss = Objects.requireNonNullElseGet(request.loss(), SessionKeeper::outOfTouch);
         return new RaftException.OutcomeUnknown(
-                "the lock '" + claim.name() + "' was lost during the work, which may have taken effect in part: "
+                "the lock '" + request.name() + "' was lost during the work, which may have taken effect in part: "
                         + loss.getMessage(),
                 loss);
     }
 
-    private void begin(LockRequest claim) {
+    private void begin(LockRequest request) {
         if (ending) {
-            claim.refuse(stopped());
-        } else if (claims.size() >= maxClaims) {
-            claim.refuse(new RaftException.Overloaded(
-                    "this process has or wants " + maxClaims + " locks and leaderships, and may ask for no more",
+            request.refuse(stopped());
+        } else if (requests.size() >= maxRequests) {
+            request.refuse(new RaftException.Overloaded(
+                    "this process has or wants " + maxRequests + " locks and leaderships, and may ask for no more",
                     Duration.ofSeconds(1)));
         } else {
-            add(claim);
-            claim.patience().enforce(claim, workers.owner());
-            ask(claim);
+            add(request);
+            request.patience().enforce(request, workers.owner());
+            ask(request);
             if (!started) {
-                explainWait(claim);
+                explainWait(request);
             }
         }
     }
 
     /** No session is opened before the node has caught up with a leader. A read fails with the reason why the node has not. */
-    private void explainWait(LockRequest claim) {
+    private void explainWait(LockRequest request) {
         Mono<Throwable> obstacle = Mono.defer(() -> backend.ask(Queries.NOTHING, Consistency.LINEARIZABLE))
                 .then(Mono.<Throwable>empty())
                 .onErrorResume(Mono::just)
                 .publishOn(workers.owner())
-                .filter(why -> !started && claim.state() == LockRequest.State.ASKED);
-        if (!claim.patience().isUnlimited()) {
-            obstacle.subscribe(why -> hinder(claim, why));
+                .filter(why -> !started && request.state() == LockRequest.State.ASKED);
+        if (!request.patience().isUnlimited()) {
+            obstacle.subscribe(why -> hinder(request, why));
         }
-        Thread thread = claim.thread();
+        Thread thread = request.thread();
         if (thread != null) {
             Mono.delay(SILENT_WAIT, workers.owner())
                     .then(obstacle)
-                    .takeUntilOther(claim.decided())
+                    .takeUntilOther(request.decided())
                     .subscribe(why -> LOG.warn(
                             "Thread '{}' waits for the lock '{}', and {} cannot ask the group: {}",
                             thread.getName(),
-                            claim.name(),
+                            request.name(),
                             backend.id(),
                             why.getMessage()));
         }
     }
 
     /** The group could not be asked. A caller without patience is told so. Its work has not begun, so the outcome is known. */
-    private static void hinder(LockRequest claim, Throwable why) {
-        claim.noteObstacle(why);
-        if (why instanceof RaftException.OutcomeUnknown && claim.ifFree()) {
-            claim.refuse(new RaftException.NotLeader(
-                    "the group did not say whether the lock '" + claim.name() + "' is free: " + why.getMessage(),
+    private static void hinder(LockRequest request, Throwable why) {
+        request.noteObstacle(why);
+        if (why instanceof RaftException.OutcomeUnknown && request.ifFree()) {
+            request.refuse(new RaftException.NotLeader(
+                    "the group did not say whether the lock '" + request.name() + "' is free: " + why.getMessage(),
                     null));
-        } else if (why instanceof RaftException.Rejected || claim.ifFree()) {
-            claim.refuse(why);
+        } else if (why instanceof RaftException.Rejected || request.ifFree()) {
+            request.refuse(why);
         }
     }
 
-    private void ask(LockRequest claim) {
+    private void ask(LockRequest request) {
         long session = keeper.session();
-        claim.askIn(session);
+        request.askIn(session);
         if (session != 0) {
             commands.send(
-                    claim.acquire(session),
-                    result -> answered(claim, session, result),
-                    error -> failed(claim, session, error));
+                    request.acquire(session),
+                    result -> answered(request, session, result),
+                    error -> failed(request, session, error));
         }
     }
 
-    private void answered(LockRequest claim, long session, Result result) {
-        if (!isOpen(claim, session)) {
+    private void answered(LockRequest request, long session, Result result) {
+        if (!isOpen(request, session)) {
             return;
         }
         switch (result.getOutcome()) {
-            case DONE -> grant(claim, result.getNumber());
+            case DONE -> grant(request, result.getNumber());
             case REFUSED -> {
-                claim.noteTaken();
-                claim.refuse(new TimeoutException("the lock '" + claim.name() + "' is not free"));
+                request.noteTaken();
+                request.refuse(new TimeoutException("the lock '" + request.name() + "' is not free"));
             }
             case NO_SESSION -> keeper.ended(session);
-            default -> claim.noteTaken(); // the news of the session tell when it is granted
+            default -> request.noteTaken(); // the news of the session tell when it is granted
         }
     }
 
-    private void failed(LockRequest claim, long session, Throwable error) {
-        if (isOpen(claim, session)) {
-            hinder(claim, error);
+    private void failed(LockRequest request, long session, Throwable error) {
+        if (isOpen(request, session)) {
+            hinder(request, error);
             // After Stopped, too: the state machines may have halted, and go on later.
             later(() -> {
-                if (isOpen(claim, session)) {
-                    ask(claim); // the group knows it by its number, and does not count it twice
+                if (isOpen(request, session)) {
+                    ask(request); // the group knows it by its number, and does not count it twice
                 }
             });
         }
     }
 
-    private static boolean isOpen(LockRequest claim, long session) {
-        return claim.state() == LockRequest.State.ASKED && claim.session() == session;
+    private static boolean isOpen(LockRequest request, long session) {
+        return request.state() == LockRequest.State.ASKED && request.session() == session;
     }
 
-    private void grant(LockRequest claim, long fence) {
-        if (claim.state() != LockRequest.State.ASKED) {
+    private void grant(LockRequest request, long fence) {
+        if (request.state() != LockRequest.State.ASKED) {
             return;
         }
-        if (keeper.isTrusted(claim.session())) {
-            claim.grant(fence);
+        if (keeper.isTrusted(request.session())) {
+            request.grant(fence);
         } else {
-            keeper.distrust(claim.session()); // the process stood still
+            keeper.distrust(request.session()); // the process stood still
         }
     }
 
-    private void end(LockRequest claim) {
-        lostWork.remove(claim);
-        claim.end(); // first, since the end of the session may wait for this claim and makes its release needless
-        if (claim.session() == 0 || claims.get(claim.number()) != claim) {
-            forget(claim);
+    private void end(LockRequest request) {
+        lostWork.remove(request);
+        request.end(); // first, since the end of the session may wait for this request and makes its release needless
+        if (request.session() == 0 || requests.get(request.number()) != request) {
+            forget(request);
         } else {
-            tellReleased(claim, claim.session());
+            tellReleased(request, request.session());
         }
     }
 
-    private void tellReleased(LockRequest claim, long session) {
-        commands.send(claim.release(session), done -> forget(claim), error -> {
-            claim.confirmRelease(); // nobody waits longer than for one try
+    private void tellReleased(LockRequest request, long session) {
+        commands.send(request.release(session), done -> forget(request), error -> {
+            request.confirmRelease(); // nobody waits longer than for one try
             later(() -> {
-                if (claims.get(claim.number()) == claim) {
-                    tellReleased(claim, session);
+                if (requests.get(request.number()) == request) {
+                    tellReleased(request, session);
                 }
             });
         });
     }
 
-    private void forget(LockRequest claim) {
-        claims.remove(claim.number(), claim);
-        claim.confirmRelease();
+    private void forget(LockRequest request) {
+        requests.remove(request.number(), request);
+        request.confirmRelease();
     }
 
     private void later(Runnable task) {
@@ -351,19 +355,19 @@ public final class LockOwner implements SessionKeeper.Listener {
         news.update(backend.news(session)
                 .retryWhen(workers.retry())
                 .subscribe(next -> workers.owner().schedule(() -> hear(session, next))));
-        List<LockRequest> all = List.copyOf(claims.values());
-        claims.clear();
-        for (LockRequest claim : all) {
-            if (claim.state() == LockRequest.State.ASKED) {
-                add(claim);
-                ask(claim);
+        List<LockRequest> all = List.copyOf(requests.values());
+        requests.clear();
+        for (LockRequest request : all) {
+            if (request.state() == LockRequest.State.ASKED) {
+                add(request);
+                ask(request);
             }
         }
     }
 
-    private void add(LockRequest claim) {
-        claim.count(++numbers);
-        claims.put(claim.number(), claim);
+    private void add(LockRequest request) {
+        request.count(++numbers);
+        requests.put(request.number(), request);
     }
 
     @Override
@@ -375,7 +379,7 @@ public final class LockOwner implements SessionKeeper.Listener {
             hasWarned = true;
             LOG.warn("{} gets no session, and keeps trying: {}", backend.id(), why.getMessage());
         }
-        List.copyOf(claims.values()).forEach(claim -> hinder(claim, why));
+        List.copyOf(requests.values()).forEach(request -> hinder(request, why));
     }
 
     @Override
@@ -384,16 +388,16 @@ public final class LockOwner implements SessionKeeper.Listener {
         news.update(null);
         commands.clear();
         List<Mono<Void>> working = new ArrayList<>();
-        for (LockRequest claim : List.copyOf(claims.values())) {
-            if (claim.state() == LockRequest.State.ASKED) {
-                claim.askIn(0); // the next session asks again
+        for (LockRequest request : List.copyOf(requests.values())) {
+            if (request.state() == LockRequest.State.ASKED) {
+                request.askIn(0); // the next session asks again
             } else {
-                if (claim.state() == LockRequest.State.HELD) {
-                    lostWork.add(claim);
+                if (request.state() == LockRequest.State.HELD) {
+                    lostWork.add(request);
                 }
-                claim.lose(why);
-                forget(claim);
-                working.add(claim.returned());
+                request.lose(why);
+                forget(request);
+                working.add(request.returned());
             }
         }
         return Mono.when(working);
@@ -403,9 +407,9 @@ public final class LockOwner implements SessionKeeper.Listener {
         if (next.hasEnded()) {
             keeper.ended(session);
         } else if (next.hasGranted()) {
-            LockRequest claim = claims.get(next.getGranted().getRequest());
-            if (claim != null && claim.session() == session) {
-                grant(claim, next.getGranted().getFence());
+            LockRequest request = requests.get(next.getGranted().getRequest());
+            if (request != null && request.session() == session) {
+                grant(request, next.getGranted().getFence());
             }
         }
     }

@@ -31,7 +31,7 @@ public final class LockRequest {
     private long number;
     private long session;
 
-    /** How far the request has come. */
+    /** The stages of a request. */
     public enum State {
         /** Nobody knows yet, or others have the name. */
         ASKED,
@@ -87,7 +87,10 @@ public final class LockRequest {
         return session;
     }
 
-    /** What was granted, also when it is lost; null: nothing yet. On any thread, after a look at the state. */
+    /**
+     * Returns the grant, even after it was lost, or null if nothing was granted yet. Any thread may call this after it
+     * has read {@code state()}.
+     */
     public @Nullable Grant grant() {
         return grant;
     }
@@ -129,7 +132,7 @@ public final class LockRequest {
         return loss;
     }
 
-    /** Completes once the caller has released the claim. No work runs under the claim any more. */
+    /** Completes once the caller has released the request. No work runs under the request any more. */
     public Mono<Void> returned() {
         return returned.asMono();
     }

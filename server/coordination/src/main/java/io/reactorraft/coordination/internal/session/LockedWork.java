@@ -14,14 +14,15 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * One run of the application's work under a claim. The work has ended when the call that subscribes to it has returned, and it has
- * terminated or its {@code cancel()} has returned. The claim must not be released before. Thread-safe.
+ * One run of the application's work under a request. The work has ended when the call that subscribes to it has
+ * returned, and it has terminated or its {@code cancel()} has returned. The request must not be released before.
+ * Thread-safe.
  */
 public final class LockedWork<T> {
     /** Cancels on the calling thread. A {@code cancel()} that throws is logged, and counts as returned. */
     private static final Scheduler CANCELLING = Schedulers.fromExecutor(Runnable::run);
 
-    private final LockRequest claim;
+    private final LockRequest request;
     private final Function<? super Grant, ? extends Publisher<? extends T>> source;
     private final Workers workers;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
@@ -35,20 +36,22 @@ public final class LockedWork<T> {
     }
 
     public LockedWork(
-            LockRequest claim, Function<? super Grant, ? extends Publisher<? extends T>> source, Workers workers) {
-        this.claim = claim;
+            LockRequest request, Function<? super Grant, ? extends Publisher<? extends T>> source, Workers workers) {
+        this.request = request;
         this.source = source;
         this.workers = workers;
     }
 
     public LockRequest claim() {
-        return claim;
+        return request;
     }
 
-    /** Subscribes to the work where the application may take its time. Stays silent if the claim was lost meanwhile. */
+    /**
+     * Subscribes to the work where the application may take its time. Stays silent if the request was lost meanwhile.
+     */
     public Flux<T> begin(Grant grant) {
         return Flux.defer(
-                        () -> claim.state() == LockRequest.State.HELD && phase.compareAndSet(Phase.WAITING, Phase.BEGUN)
+                        () -> request.state() == LockRequest.State.HELD && phase.compareAndSet(Phase.WAITING, Phase.BEGUN)
                                 ? Flux.<T>from(subscriber -> subscribe(grant, subscriber))
                                         .cancelOn(CANCELLING)
                                         .doFinally(signal -> finishOne())
@@ -72,9 +75,12 @@ public final class LockedWork<T> {
         }
     }
 
-    /** Why the claim was lost. Signals on a thread of its own, so a slow {@code cancel()} delays no other work and no heartbeat. */
+    /**
+     * Emits the reason why the request was lost. Signals on a thread of its own, so a slow {@code cancel()} delays no
+     * other work and no heartbeat.
+     */
     public Mono<Throwable> lost() {
-        return claim.lost().cast(Throwable.class).publishOn(workers.cancels());
+        return request.lost().cast(Throwable.class).publishOn(workers.cancels());
     }
 
     /** Keeps work that has not begun from beginning. Answers false if the work has begun. */

@@ -65,7 +65,7 @@ final class SessionKeeper {
     /** A new session, and when and in which membership it was asked for. */
     private record Opened(long id, long sent, int membership) {}
 
-    /** Is told on the owner's thread. */
+    /** A listener for the events of the session, which is called on the owner's thread. */
     interface Listener {
         void opened(long session);
 

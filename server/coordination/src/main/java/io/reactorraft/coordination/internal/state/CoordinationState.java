@@ -42,7 +42,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * What the instances of an application agree on: who runs, who has which lock and leadership, who waits for it, the shared map, and the jobs.
+ * The coordination's state machine. It holds the sessions, the holders and waiters of each lock and leadership, the
+ * shared map, and the jobs.
  *
  * <p>Time plays no part in sessions. A session ends by a command, which names the last heartbeat that its proposer knew. If a later one has
  * come, nothing happens.
@@ -69,7 +70,7 @@ public final class CoordinationState implements StateMachine<Command, Result>, C
     private volatile boolean takesBatches;
     private volatile BooleanSupplier storeHasDeadlines = () -> false;
 
-    /** What the names and the jobs need. */
+    /** Gives the lock tables and the memory of jobs access to the rest of the state. */
     private final class Host implements LockTable.Host, JobMemory.Host {
         private Instant now = Instant.EPOCH;
         private Rules rules = Rules.FIRST;

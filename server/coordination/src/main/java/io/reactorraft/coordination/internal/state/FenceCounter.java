@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The one counter of the state. It numbers sessions, fences and revisions, and never falls.
+ * The single counter from which the state takes its numbers. It numbers sessions, fences and revisions, and never
+ * falls.
  *
  * <p>A group that begins anew has lost entries, and with them numbers that are known outside. So the counter first goes on to the
  * microseconds of the log's time. A group that gives out fewer than a million numbers a second never gets ahead of that.

@@ -39,7 +39,10 @@ final class JobClaims {
         return claims;
     }
 
-    /** Owners look at their jobs each hour. Only the expiry needs the time of that look, so a look alone changes a claim once a day. */
+    /**
+     * Owners check in for their jobs each hour (the command {@code JobLook}). Only the expiry needs that time, so a
+     * check-in alone changes a claim only once a day.
+     */
     private static byte[] encode(StoredJob job, byte @Nullable [] earlier) {
         if (earlier == null) {
             return job.toByteArray();

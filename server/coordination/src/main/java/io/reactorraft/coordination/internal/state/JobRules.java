@@ -11,7 +11,7 @@ import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.coordination.proto.StoredRun;
 
 /**
- * How one job changes, as functions of the log. A method that answers false has changed nothing.
+ * The state transitions of one job, which depend only on the log. A method that returns false has changed nothing.
  *
  * <p>The state does not know schedules. It keeps {@code settled < next}, and settles only firings from {@code next} up to the log's time.
  * So no firing is claimed twice, and none early.

@@ -26,7 +26,7 @@ public final class LockTable {
     private int requests;
     private long nameBytes;
 
-    /** What the names need of the state that they are part of. */
+    /** The operations that the table needs from the state to which it belongs. */
     interface Host {
         /**
          * Called before a request is added.

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Which numbers a session may give its requests, in each version of the {@link Rules}. */
+/** Decides which numbers a session may give its requests, in each version of the {@link Rules}. */
 final class RequestNumbers {
     private static final List<Kind> KINDS = List.of(Kind.LOCK, Kind.LEADERSHIP);
 

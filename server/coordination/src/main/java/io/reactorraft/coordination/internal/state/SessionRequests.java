@@ -9,7 +9,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What each session holds or waits for, so that nothing has to go through the names of other sessions. */
+/** An index of the names that each session holds or waits for. It saves a scan of the names of other sessions. */
 final class SessionRequests {
     private static final Comparator<Open> ORDER =
             Comparator.comparingLong(Open::number).thenComparing(Open::name);

@@ -5,7 +5,8 @@ import io.reactorraft.coordination.store.SortedTree;
 import java.util.List;
 
 /**
- * Is told what one replica applies. Called on the apply thread, which must not wait: hand over and return.
+ * A listener for the changes that one replica applies. Called on the apply thread, which must not wait: hand over and
+ * return.
  *
  * <p>After a snapshot was loaded, only {@link #replaced} is called, since nobody knows what happened meanwhile.
  */

@@ -62,11 +62,11 @@ public final class CallbackThreads implements Executor {
 
     private void watch() {
         if (!tasks.isEmpty() && isWatched.compareAndSet(false, true)) {
-            timer.schedule(this::look, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(this::poll, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void look() {
+    private void poll() {
         Task first = tasks.peek();
         boolean isLate = first != null
                 && timer.now(TimeUnit.NANOSECONDS) - first.cameNanos >= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);

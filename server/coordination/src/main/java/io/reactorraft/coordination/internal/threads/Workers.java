@@ -10,7 +10,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
- * Where the code of the coordination runs.
+ * The schedulers and the clock of the coordination.
  *
  * @param owner one thread, which keeps the session alive and judges it. No code of the application runs there
  * @param signals runs the application's work, and tells it how a hold has ended

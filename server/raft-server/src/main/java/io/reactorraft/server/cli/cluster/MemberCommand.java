@@ -173,7 +173,10 @@ public final class MemberCommand extends Subcommand implements Runnable {
                 .put("learner", learner);
     }
 
-    /** Asks once; where the answer is that it goes on by itself, looks whether it does for as long as there is time. */
+    /**
+     * Sends the request once. If the cluster goes on with the change by itself, polls the members until the change is
+     * done or the time is over.
+     */
     private int change(ClientOptions client, Endpoints.Request request, WantedMembers wanted) throws IOException {
         long deadlineNanos = System.nanoTime() + client.timeout.toNanos();
         Endpoints endpoints = new Endpoints(client);

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * How the members are to be once a change is done that goes on by itself.
+ * The members that are expected at the end of a change which the cluster completes by itself.
  *
  * @param members as documents: {@code id}, and {@code address} and {@code learner} where they matter
  * @param alone whether there is to be nobody else
  */
 record WantedMembers(List<JsonNode> members, boolean alone) {
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final long TELL_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
     WantedMembers {
@@ -50,7 +50,7 @@ record WantedMembers(List<JsonNode> members, boolean alone) {
                 tellNanos = now + TELL_EVERY_NANOS;
                 err.println("not done yet: " + missing);
             }
-            Endpoints.pause(LOOK_EVERY);
+            Endpoints.pause(POLL_INTERVAL);
         }
     }
 

@@ -10,7 +10,7 @@ import java.nio.file.NotDirectoryException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the process tells its supervisor. */
+/** The exit codes of the process. */
 public final class ExitCode {
 
     /** Done, or stopped as it was asked to. */

@@ -13,7 +13,7 @@ public final class Logging {
 
     private Logging() {}
 
-    /** How a line of the log is written. */
+    /** The format of log lines. */
     public enum Format {
         TEXT,
         JSON

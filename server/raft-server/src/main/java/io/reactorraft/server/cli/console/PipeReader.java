@@ -4,9 +4,9 @@ import java.io.FileDescriptor;
 import java.lang.reflect.Method;
 
 /**
- * Whether the process at the other end of a pipe has ended. Java tells only by a write that fails, and a stream without events
- * has nothing to write. The JDK's own call of {@code poll} knows; the jar's manifest opens its package. Where that fails, the
- * next write tells.
+ * Detects that the process at the other end of a pipe has ended. Java tells only by a write that fails, and a stream
+ * without events has nothing to write. The JDK's own call of {@code poll} knows; the jar's manifest opens its package.
+ * Where that fails, the next write tells.
  */
 final class PipeReader {
 

@@ -1,6 +1,6 @@
 package io.reactorraft.server.cli.console;
 
-/** A request that did not come about; the message is the one line that says why, the code what a script should make of it. */
+/** Signals that a request has failed. It carries the reason in one line, and the exit code for scripts. */
 public final class RequestFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

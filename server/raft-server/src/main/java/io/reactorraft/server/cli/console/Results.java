@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * Where commands print their results, in UTF-8. A write that fails is an {@link OutputLostException} and ends the command; a
- * plain {@link PrintStream} would go on as if all had arrived.
+ * The stream to which commands print their results, in UTF-8. A write that fails is an {@link OutputLostException} and
+ * ends the command; a plain {@link PrintStream} would go on as if all had arrived.
  */
 public final class Results extends PrintStream {
 

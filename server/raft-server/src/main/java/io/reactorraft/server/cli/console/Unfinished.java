@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * What a command has begun to write. Unless {@link #finish} was called it is removed by {@link #close}, or, where a signal ends the
- * process, before that ends. What lay there before stays.
+ * A file or folder that a command has begun to write. Unless {@link #finish} was called, the output is removed by
+ * {@link #close}, or before a signal ends the process. Files that existed before stay.
  */
 public final class Unfinished implements AutoCloseable {
 

@@ -19,10 +19,10 @@ final class GuardedJob {
     /** Between SIGTERM and SIGKILL once the lock is lost: others get it a second after that. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    /** Between two looks at the clock and at the command. */
+    /** The time between two checks of the clock and of the command. */
     private static final Duration TICK = Duration.ofMillis(25);
 
-    /** Ticks between two looks at all processes of the machine: while the command runs, and after it has exited. */
+    /** Ticks between two scans of all processes of the machine: while the command runs, and after it has exited. */
     private static final int TICKS_BESIDE_COMMAND = 40;
 
     private static final int TICKS_AFTER_COMMAND = 8;

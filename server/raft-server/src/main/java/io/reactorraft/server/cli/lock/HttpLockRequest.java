@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wish for one lock, from the wait to the release. A waiter has nothing to lose: it keeps its place while members come and go, and
- * opens another session if its session has ended. Blocks: for the main thread. An interrupt ends the wait.
+ * A request for one lock over HTTP, from the wait to the release. A waiter has nothing to lose: it keeps its place
+ * while members come and go, and opens another session if its session has ended. Blocks: for the main thread. An
+ * interrupt ends the wait.
  */
 final class HttpLockRequest implements AutoCloseable {
 

@@ -45,7 +45,7 @@ public abstract class JobCommand extends ClientCommand {
     }
 
     /**
-     * What a job runs under.
+     * The lock or registered key under which a job runs.
      *
      * @param held the lock or the key, as messages name it
      * @param variables for the command's environment

@@ -56,13 +56,13 @@ public final class LockCommand extends JobCommand {
     @Override
     public Integer call() throws InterruptedException {
         accepted(() -> LockNames.check(name)); // members of earlier versions accept any name
-        try (HttpLockRequest claim = new HttpLockRequest(client, name, this::tell)) {
-            return run(() -> acquire(claim), command, least == null ? Duration.ZERO : least);
+        try (HttpLockRequest request = new HttpLockRequest(client, name, this::tell)) {
+            return run(() -> acquire(request), command, least == null ? Duration.ZERO : least);
         }
     }
 
-    private Acquired acquire(HttpLockRequest claim) {
-        HttpLockRequest.Grant grant = claim.await(wait == null && least != null ? Duration.ZERO : wait);
+    private Acquired acquire(HttpLockRequest request) {
+        HttpLockRequest.Grant grant = request.await(wait == null && least != null ? Duration.ZERO : wait);
         return new Acquired(
                 "the lock '" + SettingText.shown(name) + "'",
                 grant.session(),

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * What {@code certs} leaves behind: a folder for each member, one for clients, and that of the authority, whose key certifies
- * anybody. Only their owner may read them. Nothing that exists is lost: what a renewal replaces
- * is kept beside it.
+ * The output folder of {@code certs}. It has a subfolder for each member, one for clients, and one for the authority,
+ * whose key can sign any certificate. Only their owner may read them. Nothing that exists is lost: what a renewal
+ * replaces is kept beside it.
  */
 final class CertsFolder {
 

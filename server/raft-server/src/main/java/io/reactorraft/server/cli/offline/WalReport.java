@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** What was found in a log, for people and for programs. */
+/** Formats the inspection of a log as a table or as JSON. */
 final class WalReport {
 
     private WalReport() {}

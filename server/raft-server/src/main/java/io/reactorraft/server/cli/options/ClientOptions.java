@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What every command that asks a cluster knows. */
+/** The options of every command that sends requests to a cluster. */
 public final class ClientOptions {
 
     @Option(

@@ -12,8 +12,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.PicocliException;
 
 /**
- * What the first released version made of a variable's value or of a line of the file: it kept blanks and line ends around it,
- * replaced {@code ${NAME}}, and made one dollar sign of two. Data directories may still bear such names.
+ * Reads a variable's value or a line of the settings file as the first release did: it kept blanks and line ends around
+ * it, replaced {@code ${NAME}}, and made one dollar sign of two. Data directories may still bear such names.
  */
 public final class FormerText {
 

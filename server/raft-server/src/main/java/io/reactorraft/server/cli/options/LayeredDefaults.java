@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Where a flag gets its value if it is not on the command line: from its environment variable, else from the file. The
+ * Supplies the value of a flag that is not on the command line: from its environment variable, else from the file. The
  * flags are the only schema: {@code --http-listen} is {@code RAFT_HTTP_LISTEN} and {@code http-listen}.
  */
 public final class LayeredDefaults implements IDefaultValueProvider {

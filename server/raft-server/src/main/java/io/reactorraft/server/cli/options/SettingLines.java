@@ -9,8 +9,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines of settings as people write them, made YAML. A line {@code name: value} may have an equals sign or a full-width colon, no
- * blank behind it, quotes around the name, or a value that begins like something else in YAML: {@code *:8001}, {@code [::1]:8001}.
+ * Converts lines of settings, as people write them, into YAML. A line {@code name: value} may have an equals sign or a
+ * full-width colon, no blank behind it, quotes around the name, or a value that begins like something else in YAML:
+ * {@code *:8001}, {@code [::1]:8001}.
  */
 public final class SettingLines {
 

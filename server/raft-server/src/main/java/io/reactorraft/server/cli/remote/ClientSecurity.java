@@ -27,7 +27,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what a command shows members who it is, and by what it knows them.
+ * The credentials that a command presents to members, and the authorities by which it verifies them.
  *
  * @param authorization the header of this name; null: there is none
  */

@@ -3,7 +3,10 @@ package io.reactorraft.server.cli.remote;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
 
-/** A member of an earlier release knows neither a new path nor a new parameter. Its refusal reads like a mistake of the user. */
+/**
+ * Explains the refusal of a member that runs an earlier release. Such a member knows neither new paths nor new
+ * parameters, and its own message would read like a mistake of the user.
+ */
 public final class EarlierRelease {
 
     private EarlierRelease() {}

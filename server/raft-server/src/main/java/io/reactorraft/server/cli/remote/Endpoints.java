@@ -144,7 +144,7 @@ public final class Endpoints {
     }
 
     /**
-     * What is asked.
+     * An HTTP request to a member.
      *
      * @param body null: none
      * @param again whether it may be sent once more although it may have been done
@@ -174,7 +174,7 @@ public final class Endpoints {
         }
     }
 
-    /** How an answer's body is taken; of an endless one, only the beginning is waited for. */
+    /** A way to read a response's body. For an endless body, the call waits only for the beginning. */
     private record Body<T>(BodyHandler<T> handler, Function<T, byte[]> bytes, boolean endless) {}
 
     /** The answer of the first member that has one; what is refused is a {@link RequestFailedException}. */

@@ -14,19 +14,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream from a server that may stall: once whoever reads has waited for some time and no byte came it is closed, and the
- * read fails. What happens between two reads, on a slow disk for instance, is no fault of the server's. {@link #close} ends
- * it, and its thread.
+ * Closes a stream from a server if a read has waited too long without a byte, so that the read fails. What happens
+ * between two reads, on a slow disk for instance, is no fault of the server's. {@link #close} ends it, and its thread.
  */
 public final class Watchdog extends FilterInputStream {
 
-    /** Looks a timeout. */
-    private static final int LOOKS = 4;
+    /** The number of polls within one timeout. */
+    private static final int POLLS = 4;
 
     private static final long MAX_PAUSE_MILLIS = 1_000;
 
     private final Duration patience;
-    private final Timer looks = new Timer("raft-stalled-stream", true);
+    private final Timer polls = new Timer("raft-stalled-stream", true);
     private final LongSupplier nanoTime;
     private final BooleanSupplier isUnwanted;
     private volatile @Nullable Long waitingSinceNanos;
@@ -44,8 +43,8 @@ public final class Watchdog extends FilterInputStream {
         this.nanoTime = nanoTime;
         this.isUnwanted = isUnwanted;
         long pause =
-                Math.min(MAX_PAUSE_MILLIS, Math.max(1, patience.dividedBy(LOOKS).toMillis()));
-        looks.schedule(
+                Math.min(MAX_PAUSE_MILLIS, Math.max(1, patience.dividedBy(POLLS).toMillis()));
+        polls.schedule(
                 new TimerTask() {
                     @Override
                     public void run() {
@@ -56,7 +55,7 @@ public final class Watchdog extends FilterInputStream {
                 pause);
     }
 
-    /** Closes the stream where it has stalled; at every look. */
+    /** Closes the stream if it has stalled. Each poll calls this method. */
     void check() {
         Long since = waitingSinceNanos;
         boolean late = since != null && nanoTime.getAsLong() - since > patience.toNanos();
@@ -65,7 +64,7 @@ public final class Watchdog extends FilterInputStream {
             try {
                 in.close();
             } catch (IOException unclosed) {
-                return; // it is tried again at the next look
+                return; // it is tried again at the next poll
             }
         }
     }
@@ -111,7 +110,7 @@ public final class Watchdog extends FilterInputStream {
 
     @Override
     public void close() throws IOException {
-        looks.cancel();
+        polls.cancel();
         super.close();
     }
 }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a demo's logs lie, and the addresses of its members. A folder that stays keeps the addresses too, in the file
- * {@code members}: the logs know them. A temporary one is removed at the end.
+ * The folder with a demo's logs, and the addresses of the demo's members. A folder that stays keeps the addresses too,
+ * in the file {@code members}: the logs know them. A temporary one is removed at the end.
  */
 final class DemoFolder implements AutoCloseable {
 

@@ -24,8 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who can reach this member, and what guards it. Beyond loopback peers need TLS, and clients TLS and tokens, unless {@code
- * --insecure} waives it. A refusal says how to make what is missing. May resolve host names, so it may block.
+ * Checks that the ports which other machines can reach are protected. Beyond loopback peers need TLS, and clients TLS
+ * and tokens, unless {@code --insecure} waives it. A refusal says how to make what is missing. May resolve host names,
+ * so it may block.
  */
 final class ExposureCheck {
 

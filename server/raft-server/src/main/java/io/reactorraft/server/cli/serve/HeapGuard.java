@@ -16,8 +16,8 @@ import java.util.List;
  */
 final class HeapGuard {
 
-    /** Between two looks. */
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    /** The time between two checks of the heap. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** For so long the collector has to take nearly all the time. */
     static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -29,7 +29,7 @@ final class HeapGuard {
     private long lastPausesMillis;
     private long busyNanos;
 
-    /** What the process says of itself. */
+    /** The measurements of the process that the guard reads. */
     interface Readings {
 
         long nanoTime();
@@ -47,7 +47,7 @@ final class HeapGuard {
         lastPausesMillis = readings.pausesMillis();
     }
 
-    /** Looks from now on, on a thread of its own, and ends the process if need be. */
+    /** Starts a thread that polls the heap, and that ends the process if necessary. */
     static void start() {
         long heap = Runtime.getRuntime().maxMemory() >> 20;
         // Made now, for later there may be no room for it.
@@ -59,7 +59,7 @@ final class HeapGuard {
                     try {
                         HeapGuard guard = new HeapGuard(new OfProcess());
                         while (!guard.isHeapFull()) {
-                            Thread.sleep(LOOK.toMillis());
+                            Thread.sleep(POLL_INTERVAL.toMillis());
                         }
                         end(lastWords);
                     } catch (OutOfMemoryError full) {

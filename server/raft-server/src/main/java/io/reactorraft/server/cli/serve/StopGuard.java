@@ -23,7 +23,7 @@ final class StopGuard {
     /** Enough to hand the leadership over, if the classes for that are loaded. */
     static final Duration LIMIT_WITHOUT_JAR = Duration.ofSeconds(3);
 
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** The end of a jar lists where its classes lie. */
     private static final int TAIL_BYTES = 64 << 10;
@@ -50,8 +50,8 @@ final class StopGuard {
         Thread thread = new Thread(
                 () -> {
                     do {
-                        LockSupport.parkNanos(LOOK.toNanos());
-                    } while (!guard.mustHalt(LOOK));
+                        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+                    } while (!guard.mustHalt(POLL_INTERVAL));
                     Runtime.getRuntime().halt(ExitCode.REFUSED);
                 },
                 "raft-stop");
@@ -71,7 +71,7 @@ final class StopGuard {
         return overwritten && ofServer == ExitCode.DONE ? ExitCode.REFUSED : ofServer;
     }
 
-    /** One look, {@code passed} after the look before. */
+    /** Checks once whether the process must be halted. {@code passed} is the time since the previous check. */
     boolean mustHalt(Duration passed) {
         stoppingNanos += asked ? passed.toNanos() : 0;
         if (!overwritten && isChanged()) {

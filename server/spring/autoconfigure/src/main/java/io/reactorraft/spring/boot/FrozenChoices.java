@@ -15,8 +15,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * What the properties chose while the application was processed ahead of time. Its beans are fixed since then, so this fails a start
- * whose properties ask for other beans. Public for the generated code alone.
+ * Records the choices that the properties made when the application was processed ahead of time (AOT). Its beans are
+ * fixed since then, so this fails a start whose properties ask for other beans. Public for the generated code alone.
  */
 public final class FrozenChoices implements BeanFactoryPostProcessor {
     private static final List<String> KEEPING =

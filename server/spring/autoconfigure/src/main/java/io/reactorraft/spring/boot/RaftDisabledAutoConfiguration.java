@@ -110,7 +110,7 @@ public class RaftDisabledAutoConfiguration {
         }
     }
 
-    /** As {@code @LeaderOnly} methods run on every instance. */
+    /** A leadership that is always held, because {@code @LeaderOnly} methods run on every instance. */
     private static final class AlwaysLeading implements RaftLeadership, DisposableBean {
         private static final Leadership LEADING = new Leadership("default", 1, Role.LEADER, "this-process");
 

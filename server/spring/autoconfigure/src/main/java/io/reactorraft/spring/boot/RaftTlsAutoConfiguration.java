@@ -27,8 +27,8 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
 /**
- * How members connect: encrypted with an SSL bundle of the application, or as its bean of type {@link RSocketTransportConfig} says,
- * or both.
+ * Configures the transport between members from an SSL bundle of the application, from its
+ * {@link RSocketTransportConfig} bean, or from both.
  */
 @AutoConfiguration(before = RaftAutoConfiguration.class, after = SslAutoConfiguration.class)
 @ConditionalOnClass(RSocketTransport.class)

@@ -58,7 +58,7 @@ public final class ApplicationLeadership implements RaftLeadership, AutoCloseabl
     private volatile State state = new State(0, null, null);
 
     /**
-     * What the thread has heard.
+     * The latest state of the leadership that the thread has received.
      *
      * @param other the leader, if it is another instance
      */

@@ -8,8 +8,9 @@ import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 
 /**
- * What {@code NodeLifecycle} is for a node. A client campaigns for its leaderships when all else has started, and gives them up before all
- * else stops. The client keeps its locks until {@code NodeShutdown} closes it.
+ * Ties a client to the application's life cycle, as {@code NodeLifecycle} does for a node. A client campaigns for its
+ * leaderships when all else has started, and gives them up before all else stops. The client keeps its locks until
+ * {@code NodeShutdown} closes it.
  */
 public final class ClientLifecycle implements SmartLifecycle {
     /** So no job misses its first run. An application starts without its servers, too, and its health says why they do not answer. */

@@ -10,7 +10,11 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 
-/** The servers give a leadership to whoever waits for it. So the leader names its heir in a shared map, and all others leave the queue. */
+/**
+ * Hands the application's leadership to a chosen instance, if the instances are clients of servers. The servers may
+ * grant a leadership to any instance that waits for it. So the leader names its successor in a shared map, and all
+ * other instances leave the queue.
+ */
 public record ClientMoves(Coordination coordination, ApplicationLeadership leadership, Instance self)
         implements LeaderMoves {
     private static final String KEY = "heir";
@@ -44,8 +48,8 @@ public record ClientMoves(Coordination coordination, ApplicationLeadership leade
                 .skip(1)
                 .mapNotNull(all -> all.get(KEY))
                 .distinctUntilChanged()
-                .filter(heir -> !heir.value().equals(self.id()))
-                .concatMap(heir -> OwnThreads.after(Mono.just(heir)).doOnSuccess(now -> leadership.stepAside(ABSENCE)))
+                .filter(successor -> !successor.value().equals(self.id()))
+                .concatMap(successor -> OwnThreads.after(Mono.just(successor)).doOnSuccess(now -> leadership.stepAside(ABSENCE)))
                 .then();
     }
 

@@ -19,7 +19,7 @@ public record ClientProperties(
         @DefaultValue Client client) {
 
     /**
-     * How the client proves who it is, and whom it trusts.
+     * The client's properties for its token and for TLS.
      *
      * @param token Token with which the client signs in at the servers.
      * @param tokenFile File with that token. The client reads a renewed file again.

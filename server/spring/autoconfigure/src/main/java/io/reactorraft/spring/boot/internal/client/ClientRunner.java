@@ -19,7 +19,7 @@ import reactor.core.publisher.Mono;
 /** Keeps the process alive while the client runs, reports the client's health, and closes the client after all else. */
 public final class ClientRunner implements Runner, SmartLifecycle, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ClientRunner.class);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final RaftClient client;
     private final Duration stopGrace;
@@ -50,9 +50,9 @@ public final class ClientRunner implements Runner, SmartLifecycle, DisposableBea
 
     /** Completes once the client knows that it cannot use its servers. */
     public Mono<Void> unavailable() {
-        return Flux.interval(LOOK)
+        return Flux.interval(POLL_INTERVAL)
                 .onBackpressureDrop()
-                .filter(look -> client.status().lastFailure() != null)
+                .filter(poll -> client.status().lastFailure() != null)
                 .next()
                 .then();
     }

@@ -9,7 +9,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** Where the group of an application is, and how the group finds its members. */
+/**
+ * The way in which an application gets its group: with fixed members, by discovery, standalone, or as a client of
+ * servers.
+ */
 public enum Form {
     /** Each instance is a member with an id and a data directory that outlive a restart. */
     FIXED,

@@ -6,7 +6,7 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Whether the group remembers jobs. */
+/** A condition that matches if the group remembers jobs. */
 public final class OnJobMemory extends SpringBootCondition implements ConfigurationCondition {
 
     @Override

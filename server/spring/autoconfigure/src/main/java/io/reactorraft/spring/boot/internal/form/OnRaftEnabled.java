@@ -6,8 +6,9 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Whether the application has a node. Reads {@code reactor-raft.enabled} as {@code RaftProperties} does: {@code yes} is true, and a
- * blank behind the value does not count. So the node and its encryption are always switched together.
+ * A condition that matches if Reactor Raft is enabled. Reads {@code reactor-raft.enabled} as {@code RaftProperties}
+ * does: {@code yes} is true, and a blank behind the value does not count. So the node and its encryption are always
+ * switched together.
  */
 public final class OnRaftEnabled extends SpringBootCondition {
 

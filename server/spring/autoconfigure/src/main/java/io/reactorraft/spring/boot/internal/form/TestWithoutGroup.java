@@ -17,12 +17,12 @@ import org.springframework.core.env.Environment;
 import reactor.core.publisher.Mono;
 
 /**
- * Makes a group of one of a test that could never find a group: its properties choose no form, or name the service of production. The
- * context of a test has this object, and no other context has.
+ * Runs a test context standalone if its properties lead to no group: they choose no form, or they name the production
+ * service. Only the context of a test has this object.
  */
 public final class TestWithoutGroup {
     private static final String NAME = "raftTestWithoutGroup";
-    private static final Duration MAX_LOOK_UP = Duration.ofSeconds(2);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
     /** A test with one of these properties has chosen its group. */
     private static final List<String> CHOICES = List.of("reactor-raft.standalone", "reactor-raft.id");
@@ -48,7 +48,9 @@ public final class TestWithoutGroup {
                 && !Exclusions.isSet(environment, Form.STANDALONE_PROPERTY);
     }
 
-    /** Whether these are the beans of such a test. The first call may look a name up. */
+    /**
+     * Returns whether these beans belong to a test that has to run standalone. The first call may resolve a DNS name.
+     */
     static boolean isIn(ListableBeanFactory beans, Environment environment) {
         return beans instanceof SingletonBeanRegistry singletons
                 && singletons.getSingleton(NAME) instanceof TestWithoutGroup test
@@ -79,7 +81,7 @@ public final class TestWithoutGroup {
         return Mono.fromCallable(() -> isAnyLocal(InetAddress.getAllByName(name)))
                 .onErrorReturn(IOException.class, false)
                 .subscribeOn(RaftSchedulers.blocking())
-                .timeout(MAX_LOOK_UP, Mono.empty())
+                .timeout(LOOKUP_TIMEOUT, Mono.empty())
                 .blockOptional()
                 .orElse(false);
     }

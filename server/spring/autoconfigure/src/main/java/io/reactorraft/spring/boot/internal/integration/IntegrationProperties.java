@@ -6,7 +6,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What Spring Integration gets from the group.
+ * The properties of the support for Spring Integration.
  *
  * @param roles Roles of Spring Integration that one instance has at a time, each by a leadership of its own. Their endpoints run there.
  * @param groupEvents Whether listeners get OnGrantedEvent and OnRevokedEvent for the leadership of the group. Default: only without roles.

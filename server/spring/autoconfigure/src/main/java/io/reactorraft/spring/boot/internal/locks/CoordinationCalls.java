@@ -6,8 +6,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Those who watch the application's calls of a {@link Coordination}. {@link EarlyStart} learns that a bean waits, {@link LockHolders} learns
- * who holds a lock, and {@link LockWaits} measures the wait for it.
+ * The observers of the application's calls of a {@link Coordination}. {@link EarlyStart} learns that a bean waits,
+ * {@link LockHolders} learns who holds a lock, and {@link LockWaits} measures the wait for it.
  */
 public record CoordinationCalls(EarlyStart early, LockHolders holders, LockWaits waits) {
 

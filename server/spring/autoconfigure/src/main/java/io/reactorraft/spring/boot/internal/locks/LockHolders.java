@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
  */
 public final class LockHolders {
     private static final Logger LOG = LoggerFactory.getLogger(LockHolders.class);
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Map<Thread, Integer> holds = new WeakHashMap<>();
 
@@ -31,8 +31,8 @@ public final class LockHolders {
     /** Completes once no thread but the calling one holds a lock, or after the limit. */
     public Mono<Void> awaitUnlocks(Duration limit) {
         Thread closer = Thread.currentThread();
-        return Flux.interval(Duration.ZERO, LOOK)
-                .takeWhile(look -> isHeldBeside(closer))
+        return Flux.interval(Duration.ZERO, POLL_INTERVAL)
+                .takeWhile(poll -> isHeldBeside(closer))
                 .then()
                 .timeout(limit, Mono.fromRunnable(() -> warn(limit)));
     }

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link JobsEndpoint} shows, as maps of plain values, so that the application's JSON settings change nothing. */
+/**
+ * Builds the responses of {@link JobsEndpoint} as maps of plain values, so that the application's JSON settings do not
+ * affect them.
+ */
 final class Documents {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 

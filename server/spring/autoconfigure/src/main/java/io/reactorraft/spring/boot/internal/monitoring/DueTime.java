@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Since when something keeps one job from running. While the group does not answer, the last known firing counts as not begun. */
+/**
+ * Tracks the time since which one job has been overdue. While the group does not answer, the last known firing counts
+ * as not begun.
+ */
 final class DueTime {
     /** The clocks of the instances may differ by less. */
     private static final Duration AHEAD = Duration.ofSeconds(30);

@@ -14,7 +14,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * What the properties let callers do at an endpoint. Spring Boot reads them only from 3.4 on, so the endpoints ask here on all versions.
+ * The access to an actuator endpoint that the properties allow. Spring Boot reads them only from 3.4 on, so the
+ * endpoints ask here on all versions.
  *
  * @param id of the endpoint
  */
@@ -91,7 +92,7 @@ public record EndpointAccess(String id, Level level) {
                 && context.getBeanNamesForType(ClassUtils.resolveClassName(type, classes), true, false).length > 0;
     }
 
-    /** Callers may use {@code /actuator/raft} at all. */
+    /** A condition that matches if callers have any access to {@code /actuator/raft}. */
     public static final class ToRaft implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
@@ -99,7 +100,7 @@ public record EndpointAccess(String id, Level level) {
         }
     }
 
-    /** Callers may use {@code /actuator/raftjobs} at all. */
+    /** A condition that matches if callers have any access to {@code /actuator/raftjobs}. */
     public static final class ToJobs implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

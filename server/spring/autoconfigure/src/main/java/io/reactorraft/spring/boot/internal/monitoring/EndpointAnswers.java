@@ -6,7 +6,7 @@ import java.util.Map;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import reactor.core.publisher.Mono;
 
-/** How both endpoints wait for the group, and tell of a refusal. */
+/** Waits for the group's answer for both actuator endpoints, and turns a refusal into a response. */
 final class EndpointAnswers {
     static final int UNPROCESSABLE = 422;
 

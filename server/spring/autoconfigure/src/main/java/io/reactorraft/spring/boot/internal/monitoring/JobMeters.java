@@ -20,7 +20,7 @@ public final class JobMeters implements JobListener {
     /** The tag of all jobs beyond the limit. */
     static final String OTHERS = "(others)";
 
-    static final Duration LOOK = Duration.ofSeconds(10);
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
     /** The counters of a job that has ended stay for a last scrape. */
     static final Duration LAST_SCRAPE = Duration.ofMinutes(2);
@@ -30,7 +30,7 @@ public final class JobMeters implements JobListener {
     private final int maxTags;
     private final Map<String, Watched> jobs = new HashMap<>();
     private final Map<String, TaggedMeters> byTag = new HashMap<>();
-    private final Disposable.Swap looking = Disposables.swap();
+    private final Disposable.Swap polling = Disposables.swap();
 
     private record Watched(DueTime due, TaggedMeters meters) {}
 
@@ -49,10 +49,10 @@ public final class JobMeters implements JobListener {
     @Override
     public synchronized void started(Job job) {
         if (jobs.isEmpty()) {
-            looking.update(Flux.interval(LOOK)
+            polling.update(Flux.interval(POLL_INTERVAL)
                     .onBackpressureDrop()
                     .concatMap(
-                            tick -> list.timeout(LOOK)
+                            tick -> list.timeout(POLL_INTERVAL)
                                     .doOnNext(this::learn)
                                     .onErrorComplete()
                                     .doOnTerminate(this::measure),
@@ -78,7 +78,7 @@ public final class JobMeters implements JobListener {
             watched.meters.removeJob(now());
         }
         if (jobs.isEmpty()) {
-            looking.update(null);
+            polling.update(null);
         }
     }
 

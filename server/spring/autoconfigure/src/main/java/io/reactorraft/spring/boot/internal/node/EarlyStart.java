@@ -25,18 +25,18 @@ import reactor.core.publisher.Sinks;
  * <p>A bean that only subscribes starts nothing. A training run has to open no directory, and the state machine should apply nothing before
  * the application's listeners are there.
  *
- * <p>The blocking locks and ShedLock say that they wait. A publisher cannot know, so for it the last resort is a look at the thread that
- * makes the beans.
+ * <p>The blocking locks and ShedLock say that they wait. A publisher cannot know, so for it the last resort is to poll
+ * the state of the thread that makes the beans.
  */
 public final class EarlyStart implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyStart.class);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** The thread that makes beans counts as waiting for a request if it is parked at so many looks in a row. */
-    private static final int LOOKS = 20;
+    /** The thread that makes beans counts as waiting for a request if it is parked at this many polls in a row. */
+    private static final int POLLS = 20;
 
     /** The same for a request of which that thread has made a future. The wait for a future often has a short limit. */
-    private static final int LOOKS_AT_A_FUTURE = 2;
+    private static final int POLLS_FOR_A_FUTURE = 2;
 
     private final boolean isTrainingRun =
             "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
@@ -99,7 +99,7 @@ public final class EarlyStart implements SmartInitializingSingleton {
         }
         Disposable watch = isBeanMaker() && isCalledBy("block")
                 ? callerWaits()
-                : watchBeanMaker(isFuture ? LOOKS_AT_A_FUTURE : LOOKS);
+                : watchBeanMaker(isFuture ? POLLS_FOR_A_FUTURE : POLLS);
         return withReasons(request).doFinally(end -> watch.dispose());
     }
 
@@ -161,17 +161,17 @@ public final class EarlyStart implements SmartInitializingSingleton {
     /** A blocking call begins. Dispose of the result when it ends. A training run can end without another thread's call. */
     public Disposable callerWaits() {
         if (isTrainingRun && !isBeanMaker()) {
-            return watchBeanMaker(LOOKS);
+            return watchBeanMaker(POLLS);
         }
         begin();
         return Disposables.disposed();
     }
 
-    private Disposable watchBeanMaker(int looks) {
-        return Flux.interval(LOOK)
-                .takeWhile(look -> isNeeded())
-                .scan(0, (parked, look) -> isBeanMakerParked() ? parked + 1 : 0)
-                .filter(parked -> parked >= looks)
+    private Disposable watchBeanMaker(int polls) {
+        return Flux.interval(POLL_INTERVAL)
+                .takeWhile(poll -> isNeeded())
+                .scan(0, (parked, poll) -> isBeanMakerParked() ? parked + 1 : 0)
+                .filter(parked -> parked >= polls)
                 .next()
                 .subscribe(parked -> begin());
     }

@@ -18,7 +18,7 @@ public final class FirstGroup {
     static final Duration LONG_SILENCE = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(FirstGroup.class);
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final RaftNode<?, ?> node;
     private final Duration limit;
@@ -36,7 +36,7 @@ public final class FirstGroup {
         node.ready().or(shutdown).timeout(limit, Mono.empty()).subscribe(null, failed -> end(), this::end);
         node.selfManaged().ifPresent(SelfManagedGroup::readinessChanged);
         byList().ifPresent(group ->
-                Mono.delay(LOOK).takeUntilOther(over()).subscribe(look -> adviseIfNobodyIsListed(group.status())));
+                Mono.delay(POLL_INTERVAL).takeUntilOther(over()).subscribe(poll -> adviseIfNobodyIsListed(group.status())));
     }
 
     /** A group that meets in a store has no list, and waits for no other instance. */
@@ -100,11 +100,11 @@ public final class FirstGroup {
     }
 
     private static Mono<Void> longSilence(SelfManagedGroup group) {
-        return Flux.interval(LOOK)
+        return Flux.interval(POLL_INTERVAL)
                 .onBackpressureDrop()
                 .scan(
                         Duration.ZERO,
-                        (silence, look) -> group.waitsForSilentAddress() ? silence.plus(LOOK) : Duration.ZERO)
+                        (silence, poll) -> group.waitsForSilentAddress() ? silence.plus(POLL_INTERVAL) : Duration.ZERO)
                 .any(silence -> silence.compareTo(LONG_SILENCE) >= 0)
                 .doOnNext(
                         reached -> LOG.warn(

@@ -16,7 +16,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Which member this node is, and who founds the group.
+ * This node's id and addresses, and the members that bootstrap the group.
  *
  * @param founders {@code id=host:port} each
  * @param seeds {@code host:port} of members that let this node join; empty: it is a founder

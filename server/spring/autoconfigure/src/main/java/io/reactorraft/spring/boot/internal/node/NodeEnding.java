@@ -12,10 +12,10 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ApplicationContext;
 
 /**
- * What happens when the node ends by itself: the application is told and, as configured, ends as well.
+ * Handles a node that has ended by itself: notifies the application and, if so configured, ends the application too.
  *
- * <p>On a thread of its own, since listeners and the end of a context may block, and the node tells of its end on a thread that
- * must not.
+ * <p>This work has its own thread. Listeners and the closing of a context may block, and the node reports its end on a
+ * thread that must not block.
  */
 public final class NodeEnding implements Consumer<@Nullable Throwable> {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEnding.class);

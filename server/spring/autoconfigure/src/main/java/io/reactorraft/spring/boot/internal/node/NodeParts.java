@@ -11,7 +11,10 @@ import io.reactorraft.spring.boot.RaftNodeBuilderCustomizer;
 import io.reactorraft.spring.boot.internal.form.Form;
 import org.springframework.beans.factory.ListableBeanFactory;
 
-/** What the application has beans for is used instead of what is found on the class path. A group of one has no transport and no files. */
+/**
+ * Gives the node's builder the services that the application defines as beans, in place of those on the class path. A
+ * group of one has no transport and no files.
+ */
 public record NodeParts(ListableBeanFactory beans, Form form) implements RaftNodeBuilderCustomizer {
 
     @Override

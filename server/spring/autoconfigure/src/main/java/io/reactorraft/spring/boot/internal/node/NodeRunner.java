@@ -35,7 +35,7 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
     /** Those that have started, of all contexts of this process. */
     private static final Set<NodeRunner> NODES = ConcurrentHashMap.newKeySet();
 
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** What the last member may need beyond its grace, to put the state into its store. */
     private static final Duration LAST_SAVE = Duration.ofSeconds(10);
@@ -55,7 +55,7 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
     private volatile @Nullable String ended;
 
     /**
-     * How long the main thread waits.
+     * The limits for the waits of the main thread.
      *
      * @param start until the node has started
      * @param stopGrace the node's own limit for its stop
@@ -202,13 +202,13 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
         if (group == null) {
             return;
         }
-        Flux.interval(Duration.ZERO, LOOK)
+        Flux.interval(Duration.ZERO, POLL_INTERVAL)
                 .onBackpressureDrop()
-                .map(look -> group.status())
+                .map(poll -> group.status())
                 .takeWhile(status -> !status.readyToServe() && !shutdown.hasBegun() && ended == null)
                 .filter(status -> status.phase() == DiscoveryStatus.Phase.JOINING
                         || status.phase() == DiscoveryStatus.Phase.MEMBER)
-                .skip(timeouts.start().dividedBy(LOOK))
+                .skip(timeouts.start().dividedBy(POLL_INTERVAL))
                 .next()
                 .flatMap(late -> Mono.error(notReady(group)))
                 .block();

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * The way on after a majority of the members is lost for good.
+ * The properties for recovering from the permanent loss of a majority of the members.
  *
  * @param forceNewCluster The survivor that goes on alone, as ID@LASTINDEX. Writes that only the lost members had are gone. Acts once,
  *     and only on the member of that id whose log ends at that index, so all instances may have the property.

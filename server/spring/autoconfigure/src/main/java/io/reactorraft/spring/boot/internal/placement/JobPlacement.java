@@ -27,38 +27,67 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Looks once a second whether this instance has a leadership under which only others can run a job. It leaves a named leadership to an
- * instance that can run more. It hands the group's leadership to such an instance once the job is due.
+ * Moves a leadership to another instance if only other instances can run one of its jobs. A job runs only on the holder
+ * of its leadership. Instances may have different jobs, for example during a rollout, so without this class a job that
+ * the holder lacks would not run.
+ *
+ * <p>Once a second, this class publishes this instance's jobs on the {@link OfferBoard}, and compares them with the
+ * jobs of the other instances. A successor must be able to run all of this instance's jobs under the leadership, and at
+ * least one more. A named leadership is left to such an instance whether or not a job is due. The group's leadership
+ * moves only when the missing job may be due, because that handover holds up calls and writes. In this class, the empty
+ * name means the group's leadership.
+ *
+ * <p><b>Threads.</b> {@link PlacementLifecycle} subscribes to {@link #run}. Polls begin on Reactor's parallel
+ * scheduler, and never overlap. The shutdown and handovers use the volatile fields from other threads.
  */
 public final class JobPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(JobPlacement.class);
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** The leadership moves so long before a firing, which then begins on time. */
+    /** The leadership moves up to this long before a firing, so that the firing can begin on time. */
     private static final Duration LEAD_TIME = Duration.ofSeconds(5);
 
-    /** A leader may lack a nightly job all day, and the list of jobs may be long. Less than the lead time. */
-    private static final int LOOKS_BETWEEN_LISTS = 4;
+    /**
+     * The group's list of jobs is read only once in this many polls, because the list may be long and a leader may lack
+     * a nightly job all day. These polls together must take less than {@link #LEAD_TIME}.
+     */
+    private static final int POLLS_BETWEEN_LISTS = 4;
 
+    /** A handover that has not ended after this time is logged as a warning. */
     private static final Duration SILENT_WAIT = Duration.ofSeconds(30);
-    private static final Duration MAX_FAREWELL = Duration.ofMillis(500);
 
-    /** A handover holds up calls and writes. */
+    /** The longest time for which a shutdown waits for the removal of this instance's offer. */
+    private static final Duration WITHDRAW_TIMEOUT = Duration.ofMillis(500);
+
+    /** The pause before a failed handover is tried again. Each attempt holds up calls and writes. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
 
     private final OfferBoard board;
     private final LeaderGuards guards;
     private final LeaderMoves moves;
 
-    // One look at a time uses these.
-    private final Map<String, Boolean> warnedOf = new HashMap<>(); // whether the job was due
+    /** The jobs for which a warning was logged, each with whether the job was due at that time. */
+    private final Map<String, Boolean> warnedOf = new HashMap<>();
 
+    /** The jobs that only other instances could run at the last poll, under the leaderships of this instance. */
     private Set<String> lackedBefore = Set.of();
+
+    /** Counts failed handovers, so that each new attempt chooses the next successor in the list. */
     private final AtomicInteger failures = new AtomicInteger();
+
+    /** The handover that waits or runs, including the pause after a failure. It is disposed if there is none. */
     private volatile Disposable handover = Disposables.disposed();
+
+    /** Whether a rejection by the group was logged. Only the first rejection is logged. */
     private boolean wasRefused;
-    private int looksInLack;
+
+    /** The number of polls in a row that found a job missing which was also missing at the poll before. */
+    private int pollsWithMissingJobs;
+
+    /** Whether this instance has ever had a job to offer, and so may have an entry to remove at the shutdown. */
     private volatile boolean hasOffered;
+
+    /** The view of the last poll, by which the successor of a handover for a priority is judged. */
     private volatile OfferBoard.View latest = new OfferBoard.View(Map.of(), Set.of());
 
     public JobPlacement(Coordination coordination, Instance instance, LeaderGuards guards, LeaderMoves moves) {
@@ -67,25 +96,28 @@ public final class JobPlacement {
         this.moves = moves;
     }
 
-    /** Works until it is cancelled. */
+    /** Polls until the subscription is cancelled, and starts again after any error. */
     public Mono<Void> run() {
-        guards.judgeSuccessorsBy(heir -> board.offers(latest, guards.offer()).canRunAll(heir, ""));
+        guards.judgeSuccessorsBy(successor -> board.offers(latest, guards.offer()).canRunAll(successor, ""));
         guards.atClose(Mono.defer(() -> {
                     handover.dispose();
-                    return hasOffered ? board.withdraw().timeout(MAX_FAREWELL) : Mono.empty();
+                    return hasOffered ? board.withdraw().timeout(WITHDRAW_TIMEOUT) : Mono.empty();
                 })
                 .onErrorComplete());
-        Flux<Void> looks = Flux.interval(LOOK)
+        Flux<Void> polls = Flux.interval(POLL_INTERVAL)
                 .withLatestFrom(board.views(), (tick, view) -> view)
                 .onBackpressureDrop()
-                .concatMap(view -> look(view).onErrorResume(this::failed), 0);
-        return Mono.when(looks, Mono.defer(moves::assist))
+                .concatMap(view -> poll(view).onErrorResume(this::failed), 0);
+        return Mono.when(polls, Mono.defer(moves::assist))
                 .doOnError(failed -> LOG.debug("The jobs of other instances cannot be read", failed))
-                .delaySubscription(LOOK)
+                .delaySubscription(POLL_INTERVAL)
                 .retry();
     }
 
-    /** Health and the alert tell of a group that does not answer. */
+    /**
+     * Ignores the error, since the next poll tries again. A group that does not answer is not logged here, because the
+     * health status and the alert report it.
+     */
     private Mono<Void> failed(Throwable error) {
         if (error instanceof RaftException.Rejected && !wasRefused) {
             wasRefused = true;
@@ -94,7 +126,11 @@ public final class JobPlacement {
         return Mono.empty();
     }
 
-    private Mono<Void> look(OfferBoard.View view) {
+    /**
+     * Publishes this instance's offer, and reacts to the jobs that only other instances can run. The leader also
+     * removes the offers of instances that are gone.
+     */
+    private Mono<Void> poll(OfferBoard.View view) {
         latest = view;
         JobOffer own = guards.offer();
         if (!own.equals(JobOffer.NONE)) {
@@ -108,18 +144,20 @@ public final class JobPlacement {
         Offers offers = board.offers(view, own);
         Map<String, Set<String>> lacking = offers.lacking();
         guards.outrank(lacking.entrySet().stream()
-                .filter(each -> !offers.heirs(each.getKey(), each.getValue()).isEmpty())
+                .filter(each -> !offers.successors(each.getKey(), each.getValue()).isEmpty())
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet()));
         lacking.keySet().removeIf(name -> !guards.holds(name));
+        // A waiting handover is needless once this instance has the jobs, or has lost the group's leadership.
         if (!lacking.containsKey("")) {
             handover.dispose();
         }
-        Set<String> before = lackedBefore; // instances that start together are ready a moment apart
+        // A job must be missing at two polls in a row: instances that start together are ready a moment apart.
+        Set<String> before = lackedBefore;
         lackedBefore = lacking.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
         warnedOf.keySet().retainAll(lackedBefore);
-        looksInLack = Collections.disjoint(before, lackedBefore) ? 0 : looksInLack + 1;
-        Mono<Void> placed = looksInLack % LOOKS_BETWEEN_LISTS != 1
+        pollsWithMissingJobs = Collections.disjoint(before, lackedBefore) ? 0 : pollsWithMissingJobs + 1;
+        Mono<Void> placed = pollsWithMissingJobs % POLLS_BETWEEN_LISTS != 1
                 ? Mono.empty()
                 : JobList.of(board.coordination().admin())
                         .doOnNext(jobs -> lacking.forEach((name, ids) -> place(name, ids, offers, jobs)))
@@ -127,24 +165,31 @@ public final class JobPlacement {
         return posted.then(placed).then(guards.holds("") ? board.sweep(view) : Mono.empty());
     }
 
+    /**
+     * Handles one leadership under which this instance lacks jobs. Warns if no instance can take over. Only the group's
+     * leadership is handed over here: a named leadership moves through {@code LeaderGuards.outrank}.
+     */
     private void place(String name, Set<String> lacking, Offers offers, JobList jobs) {
         Set<String> due = lacking.stream()
                 .filter(id -> mayBeDue(jobs.byId().get(id)))
                 .collect(Collectors.toCollection(TreeSet::new));
-        List<String> heirs = offers.heirs(name, due).stream()
-                .filter(heir -> !name.isEmpty() || moves.canLead(heir))
+        List<String> successors = offers.successors(name, due).stream()
+                .filter(successor -> !name.isEmpty() || moves.canLead(successor))
                 .toList();
-        if (heirs.isEmpty()) {
+        if (successors.isEmpty()) {
             due.forEach(id -> warn(name, id, jobs.byId().get(id)));
         }
-        if (name.isEmpty() && heirs.isEmpty()) {
+        if (name.isEmpty() && successors.isEmpty()) {
             handover.dispose();
         } else if (name.isEmpty() && handover.isDisposed()) {
-            handOver(heirs.get(failures.get() % heirs.size()), due.iterator().next());
+            handOver(successors.get(failures.get() % successors.size()), due.iterator().next());
         }
     }
 
-    /** The group does not know when a job without the memory is due, nor whether a job repeats a run. */
+    /**
+     * Returns whether the job may need an owner soon. In two cases the group cannot know, so the job counts as due: the
+     * group does not remember the job, or the last run has not succeeded and may be repeated.
+     */
     private static boolean mayBeDue(@Nullable JobStatus job) {
         if (job == null || isDue(job)) {
             return true;
@@ -159,6 +204,7 @@ public final class JobPlacement {
                 || (!job.paused() && next != null && next.isBefore(Instant.now().plus(LEAD_TIME)));
     }
 
+    /** Warns once that the job has no owner, and again whenever the job becomes due or stops being due. */
     private void warn(String name, String id, @Nullable JobStatus job) {
         boolean isDue = job != null && isDue(job);
         if (!Objects.equals(warnedOf.put(id, isDue), isDue)) {
@@ -172,16 +218,17 @@ public final class JobPlacement {
         }
     }
 
-    private void handOver(String heir, String job) {
+    /** Hands the group's leadership over at a moment when that breaks off no {@code @LeaderOnly} call. */
+    private void handOver(String successor, String job) {
         Mono<Void> move = Mono.defer(() -> {
-            LOG.info("This instance hands the leadership to {}, which can run the job '{}'", heir, job);
-            return moves.handTo(heir);
+            LOG.info("This instance hands the leadership to {}, which can run the job '{}'", successor, job);
+            return moves.handTo(successor);
         });
         Mono<Void> warning = Mono.delay(SILENT_WAIT)
                 .doOnNext(late -> LOG.warn(
                         "The job '{}' waits for the leadership, which goes to {} once the runners and @LeaderOnly calls of this instance have ended",
                         job,
-                        heir))
+                        successor))
                 .then(Mono.never());
         handover = guards.betweenGroupCalls(move)
                 .or(warning)
@@ -190,7 +237,7 @@ public final class JobPlacement {
                     LOG.warn(
                             "The job '{}' has no owner, and {} has not taken the leadership: {}",
                             job,
-                            heir,
+                            successor,
                             error.getMessage());
                     return Mono.delay(PAUSE_AFTER_FAILURE).then();
                 })

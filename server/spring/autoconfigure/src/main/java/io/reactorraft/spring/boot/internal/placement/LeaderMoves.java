@@ -4,9 +4,12 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
 import reactor.core.publisher.Mono;
 
-/** Hands the leadership of the application to a chosen instance. */
+/**
+ * Hands the application's leadership to a chosen instance. It hides the form of the group from {@link JobPlacement}: a
+ * member transfers the Raft leadership, and a client of servers uses {@code ClientMoves}.
+ */
 public interface LeaderMoves {
-    /** For an application that decides itself who leads. */
+    /** Never moves the leadership. It is for an application that has its own {@code RaftLeadership} bean. */
     LeaderMoves NONE = new LeaderMoves() {
         @Override
         public boolean canLead(String instance) {
@@ -19,18 +22,21 @@ public interface LeaderMoves {
         }
     };
 
-    /** Whether the instance could take over from this one now. */
+    /** Returns whether the given instance could take over from this instance now. */
     boolean canLead(String instance);
 
-    /** Completes once that instance leads. */
+    /** Hands the leadership over, and completes once the given instance leads. */
     Mono<Void> handTo(String instance);
 
-    /** What every instance does, while it runs, so that the moves of others succeed. */
+    /** Does this instance's part in the handovers of other instances. Every instance stays subscribed while it runs. */
     default Mono<Void> assist() {
         return Mono.empty();
     }
 
-    /** For a member. With discovery, the group gives a learner a vote first. */
+    /**
+     * Returns the implementation for a member. A learner can be the successor only in a self-managed group, which makes
+     * the learner a voter first.
+     */
     static LeaderMoves of(RaftNode<?, ?> node) {
         return new LeaderMoves() {
             @Override

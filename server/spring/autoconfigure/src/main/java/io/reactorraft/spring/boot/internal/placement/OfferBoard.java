@@ -13,11 +13,15 @@ import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The shared map in which each instance says which scheduled methods it can run. An instance without any has no entry. */
+/**
+ * The shared map in which each instance publishes its offer: the scheduled methods that it can run. From this map,
+ * {@link JobPlacement} learns of jobs that only other instances have. The key is the id of the instance, and an
+ * instance without such methods has no entry. This class has no state of its own.
+ */
 record OfferBoard(Coordination coordination, Instance instance) {
     private static final String MAP = "reactor-raft.jobs";
 
-    /** The entries, and the instances that run. */
+    /** The offers in the map, and the ids of the running instances. An offer may outlast its instance. */
     record View(Map<String, JobOffer> entries, Set<String> running) {}
 
     Flux<View> views() {
@@ -32,6 +36,7 @@ record OfferBoard(Coordination coordination, Instance instance) {
                         each -> JobOffer.decode(each.getValue().value())));
     }
 
+    /** Combines this instance's current offer with the offers of the other instances that are running. */
     Offers offers(View view, JobOffer own) {
         Map<String, JobOffer> others = new HashMap<>(view.entries);
         others.keySet().retainAll(view.running);
@@ -39,9 +44,13 @@ record OfferBoard(Coordination coordination, Instance instance) {
         return new Offers(own, others);
     }
 
-    /** Writes only what differs. The entry may be lost with a group, or be that of an earlier process with this id. */
+    /**
+     * Writes this instance's offer if the map has a different one. Each poll compares them, because the entry may have
+     * been lost with a group, or may come from an earlier process with the same id.
+     */
     Mono<Void> post(View view, JobOffer own) {
         String id = instance.id();
+        // The leader's sweep would remove the entry of an instance that is not listed as running.
         if (!view.running.contains(id)
                 || view.entries.getOrDefault(id, JobOffer.NONE).equals(own)) {
             return Mono.empty();

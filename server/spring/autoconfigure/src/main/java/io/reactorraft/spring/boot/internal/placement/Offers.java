@@ -9,9 +9,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What this instance and the other running instances can run, by leadership. Pure. */
+/**
+ * Compares the jobs that this instance can run with those of the other running instances, for each leadership.
+ * {@link JobPlacement} uses the result to find jobs that the holder lacks, and to choose a successor. The class is
+ * immutable, and does no I/O.
+ */
 final class Offers {
+    /** The ids of this instance's jobs, by the name of their leadership. */
     private final Map<String, Set<String>> own;
+
+    /** The jobs of the other instances, by the id of the instance and then by the name of the leadership. */
     private final Map<String, Map<String, Set<String>>> others = new TreeMap<>();
 
     Offers(JobOffer own, Map<String, JobOffer> others) {
@@ -19,7 +26,7 @@ final class Offers {
         others.forEach((instance, offer) -> this.others.put(instance, offer.byLeadership()));
     }
 
-    /** The jobs that only others can run, by leadership. */
+    /** Returns the ids of the jobs that only other instances can run, by the name of their leadership. */
     Map<String, Set<String>> lacking() {
         Map<String, Set<String>> found = new TreeMap<>();
         others.values()
@@ -30,8 +37,12 @@ final class Offers {
         return found;
     }
 
-    /** The instances that can run one of the jobs, and all that this one can. The one with the most comes first, so the moves end. */
-    List<String> heirs(String leadership, Set<String> jobs) {
+    /**
+     * Returns the instances that can run at least one of the given jobs, and all of this instance's jobs under the
+     * leadership. Each move therefore gains a job and loses none, so the leadership cannot move in a circle. The
+     * instance with the most jobs comes first.
+     */
+    List<String> successors(String leadership, Set<String> jobs) {
         return others.entrySet().stream()
                 .filter(each -> canRunAll(each.getKey(), leadership))
                 .filter(each -> !Collections.disjoint(under(leadership, each.getValue()), jobs))
@@ -41,7 +52,7 @@ final class Offers {
                 .toList();
     }
 
-    /** Whether the instance can run all that this one can under the leadership. */
+    /** Returns whether the given instance can run all of this instance's jobs under the leadership. */
     boolean canRunAll(String instance, String leadership) {
         return under(leadership, others.getOrDefault(instance, Map.of())).containsAll(under(leadership, own));
     }

@@ -6,12 +6,15 @@ import org.springframework.context.SmartLifecycle;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 
-/** Runs the {@link JobPlacement} from the start of the application until the instance has handed its leaderships over. */
+/**
+ * Runs the {@link JobPlacement} from the start of the application until this instance has handed its leaderships over
+ * at the shutdown. Spring calls this bean on the thread that starts or stops the context.
+ */
 public final class PlacementLifecycle implements SmartLifecycle {
     private final Supplier<Optional<JobPlacement>> placement;
     private volatile Disposable running = Disposables.disposed();
 
-    /** There is no placement if this instance can have no others. */
+    /** Takes a supplier that is called at the start. Its result is empty if there can be no other instances. */
     public PlacementLifecycle(Supplier<Optional<JobPlacement>> placement) {
         this.placement = placement;
     }
@@ -33,6 +36,7 @@ public final class PlacementLifecycle implements SmartLifecycle {
 
     @Override
     public int getPhase() {
+        // Spring stops higher phases first. NodeLifecycle and ClientLifecycle hand over in the highest phase.
         return Integer.MAX_VALUE - 1;
     }
 }

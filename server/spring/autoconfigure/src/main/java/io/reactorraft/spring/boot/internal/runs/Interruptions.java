@@ -11,21 +11,27 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
- * Tells a run that the shutdown has ended from one that has succeeded or failed.
+ * Detects that the application's shutdown has broken off a run of a job. An interrupted method may throw, or may return
+ * with its work half done. Without this check, the group would record such a run as failed or as succeeded.
+ * {@code ThreadTurn} makes the check when the work ends.
  *
  * @param shutsDown whether the shutdown has begun
- * @param hasInterrupted whether the shutdown has interrupted the calling thread. A method may swallow that, and return half done
+ * @param hasInterrupted whether the shutdown has interrupted the calling thread. The thread's own flag is not enough,
+ *     because a method may swallow the interrupt
  */
 public record Interruptions(BooleanSupplier shutsDown, BooleanSupplier hasInterrupted) {
-    /** Causes may form a circle. */
+    /** Bounds the search through the causes of an exception, which may form a cycle. */
     private static final int MAX_CAUSES = 32;
 
-    /** Spring has no getter for it. */
+    /**
+     * The field that says whether a pool waits for its tasks. It is read by reflection, because Spring has no getter.
+     */
     private static final String WAITS = "waitForTasksToCompleteOnShutdown";
 
     /**
-     * For Spring's schedulers. A pool interrupts its threads when it is destroyed, unless it waits for its tasks. Spring's router does
-     * not tell which scheduler it chose, but the name of the thread does.
+     * Creates the check for Spring's schedulers. A pool interrupts its threads when it is destroyed, unless it waits
+     * for its tasks. Spring's router does not reveal which scheduler it chose, so the pool is recognised by the name of
+     * the thread.
      */
     public static Interruptions of(
             Stream<TaskScheduler> schedulers, BooleanSupplier shutsDown, BooleanSupplier destroysBeans) {
@@ -46,12 +52,18 @@ public record Interruptions(BooleanSupplier shutsDown, BooleanSupplier hasInterr
                 && Boolean.FALSE.equals(fields.getPropertyValue(WAITS));
     }
 
-    /** For a method that has just ended on this thread. */
+    /**
+     * Returns whether the shutdown has interrupted this thread. Call it on the thread on which the method has just
+     * ended.
+     */
     public boolean haveHitThisThread() {
         return shutsDown.getAsBoolean() && (Thread.currentThread().isInterrupted() || hasInterrupted.getAsBoolean());
     }
 
-    /** Executors refuse tasks from the first moment of a shutdown. */
+    /**
+     * Returns whether the shutdown explains the exception. A rejected task counts like an interrupt, because executors
+     * refuse tasks from the first moment of a shutdown.
+     */
     public boolean explain(Throwable thrown) {
         return shutsDown.getAsBoolean()
                 && Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)

@@ -12,22 +12,36 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * The threads of one scheduler or pool, as jobs wait for them. Spring Boot's scheduler has one thread. If an operator frees a run that
- * keeps such a thread, a stand-in serves the jobs until the thread is back. Thread-safe.
+ * Queues the runs of jobs for the threads of one scheduler or pool, and keeps jobs running if a thread hangs. Spring
+ * Boot's scheduler has only one thread, so one run that hangs would block all jobs. If an operator frees such a run, a
+ * stand-in thread serves the queue until the hanging thread returns.
+ *
+ * <p>A turn is the task of one run, which {@code ThreadTurn} adds. Turns wait in this class. The executor only gets
+ * placeholders, each of which runs the oldest waiting turn. So a turn can be withdrawn, or be taken by a stand-in. The
+ * class is thread-safe.
  */
 public final class JobThreads {
-    /** Threads that may hang at a time, and still have a stand-in. */
+    /** The largest number of hanging threads that have a stand-in at the same time. */
     static final int MAX_STAND_INS = 16;
 
-    /** A decorator or a limit of the executor may drop a task. So the queue is counted anew after this wait, which then doubles. */
+    /**
+     * The wait before the placeholders are counted again. A task decorator or a limit of the executor may drop a
+     * placeholder, which would leave a turn waiting. The wait doubles until a recount has run.
+     */
     static final Duration RECOUNT_AFTER = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(JobThreads.class);
 
     private final Executor executor;
+
+    /** The turns that have no thread yet, oldest first. */
     private final Set<Runnable> waiting = new LinkedHashSet<>();
+
+    /** The number of placeholders that are believed to be in the executor's queue. */
     private int queued;
     private int standIns;
+
+    /** The timer of the next recount. */
     private Disposable recounting = Disposables.disposed();
 
     public JobThreads(Executor executor) {
@@ -35,10 +49,10 @@ public final class JobThreads {
     }
 
     /**
-     * Runs the turn once a thread is free. A turn that was withdrawn leaves its place in the executor's queue to the next, so that queue
-     * does not grow behind a thread that hangs.
+     * Runs the turn once a thread is free. The placeholder of a withdrawn turn serves the next turn, so the executor's
+     * queue does not grow behind a thread that hangs.
      *
-     * @throws RuntimeException if the executor refuses
+     * @throws RuntimeException if the executor refuses the task
      */
     public void add(Runnable turn) {
         synchronized (this) {
@@ -56,6 +70,7 @@ public final class JobThreads {
         }
     }
 
+    /** Submits placeholders until there is one for each waiting turn. */
     private void fillQueue() {
         while (takePlace()) {
             try {
@@ -90,7 +105,10 @@ public final class JobThreads {
         }
     }
 
-    /** All tasks from before this one have begun, or were dropped. */
+    /**
+     * Resets the count and refills the queue. This method runs as a task of the executor, so all earlier placeholders
+     * have begun or were dropped.
+     */
     private void recount() {
         synchronized (this) {
             queued = 0;
@@ -114,7 +132,7 @@ public final class JobThreads {
         return first;
     }
 
-    /** A thread is lost to the jobs until {@code isBack} completes. */
+    /** Starts a stand-in for a thread that hangs. The stand-in takes turns until {@code isBack} completes. */
     public synchronized void replace(CompletableFuture<?> isBack) {
         if (standIns == MAX_STAND_INS) {
             LOG.warn(

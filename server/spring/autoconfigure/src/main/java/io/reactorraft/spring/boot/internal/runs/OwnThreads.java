@@ -13,39 +13,47 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The threads that end work when its leadership ends. Reactor's shared schedulers and the node's signal thread also run the application's
- * code, which may keep them busy while another instance has begun. These threads end by themselves when they are idle.
+ * The starter's own threads for cancelling work whose leadership has ended. Reactor's shared schedulers and the node's
+ * signal thread also run the application's code. If that code kept them busy, a cancel would wait, and the work would
+ * go on while another instance has already begun.
+ *
+ * <p>Jobs and {@code @LeaderOnly} calls of the whole process share these threads. The threads end by themselves when
+ * they are idle, so they need no shutdown. Any thread may call this class.
  */
 public final class OwnThreads {
-    /** So many cancels may hang before another cancel has to wait. */
+    /**
+     * The number of threads for cancels. A cancel runs the application's code and may hang. Further cancels wait only
+     * when this many hang.
+     */
     public static final int MAX_CANCELS = 64;
 
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final long IDLE_SECONDS = 1;
     private static final Scheduler CLOCK = clock();
     private static final Scheduler CANCELS = cancels();
 
     private OwnThreads() {}
 
-    /** Repeats the end of {@code signal} on a thread that may block. */
+    /** Passes on the completion or the error of {@code signal}, on a thread that may block. */
     public static Mono<Void> after(Mono<?> signal) {
         return signal.then().publishOn(CANCELS);
     }
 
     /**
-     * Completes on a thread that may block, once a leadership is lost. This stands in for a notice of the loss that is held up, so it
-     * gives that notice the time of one more look.
+     * Polls a leadership, and completes on a thread that may block once the leadership is lost. This is the fallback
+     * for a regular notice of the loss that is delayed. It therefore waits for one more poll, so that the regular
+     * notice can come first.
      *
-     * @param isLost must not block
+     * @param isLost must not block, because all polls share one thread
      */
     public static Mono<Void> afterLoss(BooleanSupplier isLost) {
-        return after(Flux.interval(LOOK, CLOCK)
-                .filter(look -> isLost.getAsBoolean())
+        return after(Flux.interval(POLL_INTERVAL, CLOCK)
+                .filter(poll -> isLost.getAsBoolean())
                 .skip(1)
                 .next());
     }
 
-    /** Makes threads that may block, and that keep no process alive. */
+    /** Returns a factory of daemon threads, on which Reactor allows blocking calls. */
     public static ThreadFactory named(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
@@ -62,7 +70,9 @@ public final class OwnThreads {
         return Schedulers.fromExecutorService(thread);
     }
 
-    /** The queue has at most two tasks for each call that runs. */
+    /**
+     * Creates the pool for cancels. Its queue needs no limit, because it holds at most two tasks for each running call.
+     */
     private static Scheduler cancels() {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 MAX_CANCELS,

@@ -8,27 +8,37 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Follows the work of a publisher from task to task on Reactor's schedulers. It catches the errors that Reactor throws and does not
- * signal, such as {@link OutOfMemoryError}: the publisher never ends after such an error. Thread-safe.
+ * Tracks the tasks that the publisher of one job run schedules on Reactor's schedulers. {@code ThreadTurn} needs this
+ * for two reasons. First, Reactor throws fatal errors such as {@link OutOfMemoryError} instead of signalling them, so
+ * the publisher and its run would never end. Second, a cancel does not end a task that blocks, so a cancelled run has
+ * to wait for its tasks.
+ *
+ * <p>A global hook on Reactor's schedulers wraps every task that a tracked task schedules, and leaves all other tasks
+ * unchanged. The class is thread-safe.
  */
 public final class ReactorTasks {
+    /** The tracker whose task runs on the current thread. */
     private static final ThreadLocal<ReactorTasks> CURRENT = new ThreadLocal<>();
 
     private static volatile boolean isHooked;
 
+    /** The threads that run a tracked task, each with a future for the end of its outermost task. */
     private final Map<Thread, CompletableFuture<Void>> running = new ConcurrentHashMap<>();
-    private volatile @Nullable Consumer<Throwable> told;
 
-    public ReactorTasks(Consumer<Throwable> told) {
-        this.told = told;
+    /** The listener for fatal errors. It is null after {@link #end}. */
+    private volatile @Nullable Consumer<Throwable> onFatalError;
+
+    public ReactorTasks(Consumer<Throwable> onFatalError) {
+        this.onFatalError = onFatalError;
     }
 
+    /** The hook, which Reactor calls on the thread that schedules the task. */
     private static Runnable follow(Runnable task) {
         ReactorTasks watch = CURRENT.get();
-        return watch == null || watch.told == null ? task : () -> watch.run(task);
+        return watch == null || watch.onFatalError == null ? task : () -> watch.run(task);
     }
 
-    /** Tells of what the task throws, and throws it on. */
+    /** Runs and tracks the task on this thread. An {@link Error} is reported to the listener, and then rethrown. */
     public void run(Runnable task) {
         if (!isHooked) { // only an application whose jobs have publishers gets the hook
             Schedulers.onScheduleHook(ReactorTasks.class.getName(), ReactorTasks::follow);
@@ -41,7 +51,7 @@ public final class ReactorTasks {
         try {
             task.run();
         } catch (Error fatal) {
-            Consumer<Throwable> listener = told;
+            Consumer<Throwable> listener = onFatalError;
             if (listener != null) {
                 listener.accept(fatal);
             }
@@ -57,7 +67,7 @@ public final class ReactorTasks {
         }
     }
 
-    /** Completes once the tasks have ended that run on other threads now. A cancel does not end a task that blocks. */
+    /** Returns a future for the end of the tracked tasks that are running on other threads at this moment. */
     public CompletableFuture<Void> othersEnded() {
         return CompletableFuture.allOf(running.entrySet().stream()
                 .filter(each -> !each.getKey().equals(Thread.currentThread()))
@@ -65,8 +75,8 @@ public final class ReactorTasks {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Tasks that outlive the work are no longer followed. */
+    /** Ends the tracking when the run is over. Later tasks are not wrapped, and errors are not reported. */
     public void end() {
-        told = null;
+        onFatalError = null;
     }
 }

@@ -5,7 +5,10 @@ import java.util.Optional;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
-/** The firing for which a thread works. */
+/**
+ * Holds the {@link Firing} of the current run in a thread-local variable. A {@code @Scheduled} method has no
+ * parameters, so it reads its firing from here, through {@code CurrentFiring}.
+ */
 public final class ThreadFiring {
     private static final ThreadLocal<Firing> CURRENT = new ThreadLocal<>();
 
@@ -15,14 +18,20 @@ public final class ThreadFiring {
         return Optional.ofNullable(CURRENT.get());
     }
 
-    /** Answers what the same thread runs when its work for the firing is over. */
+    /**
+     * Sets the firing of this thread. Returns an action that restores the previous value, which the same thread must
+     * run when the work is over.
+     */
     public static Runnable enter(Firing firing) {
         Firing before = CURRENT.get();
         CURRENT.set(firing);
         return before == null ? CURRENT::remove : () -> CURRENT.set(before);
     }
 
-    /** Subscribes for the firing, which is in Reactor's {@code Context}, too. */
+    /**
+     * Sets the thread's firing while {@code work} is being subscribed to. The firing is also put into Reactor's
+     * {@code Context}, for operators that run later or on other threads.
+     */
     public static <T> Flux<T> within(Firing firing, Publisher<T> work) {
         Flux<T> inContext = Flux.from(work).contextWrite(context -> context.put(Firing.class, firing));
         return Flux.from(subscriber -> {

@@ -11,11 +11,20 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.StringValueResolver;
 
-/** Reads what {@link LeaderOnly} says of the job of one {@code @Scheduled}. */
+/**
+ * Builds the {@link Job} for one {@code @Scheduled} annotation from the attributes of the method's {@link LeaderOnly}:
+ * id, repeats, retries, timeout and lateness. It resolves placeholders, and throws an {@link IllegalArgumentException}
+ * for an invalid value. {@code JobSchedulingProcessor} first uses it while Spring creates the bean, so a mistake is
+ * found before any firing.
+ */
 public record JobOptions(LeaderOnly annotation, Method method, StringValueResolver resolver) {
+    /** The delay before a retry if the annotation gives none. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
-    /** Without an id, a job is its bean and method. Each further {@code @Scheduled} of the method adds its number. */
+    /**
+     * Builds the job. Its default id is {@code beanName.methodName}. Each {@code @Scheduled} of a method is a job of
+     * its own, so the second and later annotations add their number to the id, as in {@code -2}.
+     */
     public Job job(String beanName, Scheduled scheduled, Schedule schedule) {
         String given = resolve(annotation.jobId());
         String id = given.isEmpty() ? beanName + "." + method.getName() : given;
@@ -34,7 +43,10 @@ public record JobOptions(LeaderOnly annotation, Method method, StringValueResolv
                 .orElse(limited);
     }
 
-    /** A bare number could be meant in the {@code timeUnit} of {@code @Scheduled}, or in milliseconds. */
+    /**
+     * Parses a duration, which must have a unit. A bare number is refused, because it could mean milliseconds or the
+     * {@code timeUnit} of {@code @Scheduled}.
+     */
     private Optional<Duration> duration(String attribute, String given) {
         String text = resolve(given);
         if (text.isEmpty()) {
@@ -51,6 +63,7 @@ public record JobOptions(LeaderOnly annotation, Method method, StringValueResolv
         }
     }
 
+    /** Resolves the placeholders in the text, and refuses a placeholder that has no value. */
     public String resolve(String text) {
         String resolved = resolver.resolveStringValue(text);
         if (resolved != null && resolved.contains("${")) {

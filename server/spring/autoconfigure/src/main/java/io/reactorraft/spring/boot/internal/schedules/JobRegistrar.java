@@ -14,29 +14,41 @@ import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.Task;
 
-/** Takes the tasks of {@link io.reactorraft.spring.LeaderOnly} methods from Spring, and starts them when Spring starts its own. Thread-safe. */
+/**
+ * Intercepts the tasks that Spring creates for scheduled {@link io.reactorraft.spring.LeaderOnly} methods, so that the
+ * starter can decide when they run. Spring still parses {@code @Scheduled}, and schedules all other tasks as usual. The
+ * intercepted tasks are started when Spring starts its own tasks.
+ *
+ * <p>Spring passes a task to its registrar without the annotation. So {@code JobSchedulingProcessor} wraps Spring's
+ * parsing in {@link #read}, which keeps a callback for that annotation in a thread-local variable. The class is
+ * thread-safe.
+ */
 public final class JobRegistrar extends ScheduledTaskRegistrar {
     private static final ThreadLocal<Reading> READING = new ThreadLocal<>();
 
     private final Map<Object, Taken> byId = new LinkedHashMap<>();
+
+    /** Whether Spring has started its tasks. A task that is added later, as for a lazy bean, starts at once. */
     private boolean isStarted;
 
-    /** An annotation that Spring is reading. */
+    /** The callback for the {@code @Scheduled} annotation that Spring is parsing on this thread. */
     public interface Reading {
-        /** Null: the task stays Spring's own. */
+        /** Takes over the task that Spring has created, or returns null to leave the task to Spring. */
         @Nullable
         Taken take(Task task);
     }
 
     /**
-     * A task of a marked method.
+     * An intercepted task of a {@code @LeaderOnly} method.
      *
-     * @param id no two tasks may share it
-     * @param keepsItsTimer whether Spring still runs the task
+     * @param id identifies the task, and must be unique
+     * @param keepsItsTimer whether Spring still schedules the task itself
+     * @param start is called once Spring has started its own tasks
      */
     public record Taken(
             Object id, ScheduledMethod method, boolean keepsItsTimer, Consumer<ScheduledTaskRegistrar> start) {}
 
+    /** Runs {@code spring}, and offers each task that it registers on this thread to {@code annotation}. */
     public void read(Reading annotation, Runnable spring) {
         Reading outer = READING.get();
         READING.set(annotation);
@@ -75,7 +87,10 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
         return other == null ? super.scheduleOneTimeTask(task) : other.scheduleOneTimeTask(task);
     }
 
-    /** Answers the registrar that makes Spring's handle of the task; null: the task stays Spring's own. */
+    /**
+     * Offers the task to the current callback. Returns a registrar that creates Spring's {@link ScheduledTask} without
+     * running the task, or null if Spring is to schedule the task as usual.
+     */
     private @Nullable ScheduledTaskRegistrar take(Task task) {
         Reading now = READING.get();
         Taken taken = now == null ? null : now.take(task);
@@ -114,7 +129,10 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
         all.forEach(each -> each.start.accept(this));
     }
 
-    /** Spring passes the bean with its proxy or without. */
+    /**
+     * Returns the intercepted methods of the bean. Proxies are unwrapped, because Spring may pass either the proxy or
+     * its target.
+     */
     public synchronized List<ScheduledMethod> jobsOf(Object bean) {
         return byId.values().stream()
                 .map(Taken::method)

@@ -18,21 +18,25 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * One {@code @Scheduled} of a {@link io.reactorraft.spring.LeaderOnly} method.
+ * One {@code @Scheduled} annotation of a {@link io.reactorraft.spring.LeaderOnly} method, as Spring has parsed it.
+ * {@code JobSchedulingProcessor} creates it. Through this record, an intercepted task still runs on the scheduler that
+ * Spring would have chosen. The {@code router} of each method is Spring's scheduler that delegates by the qualifier of
+ * a task.
  *
- * @param leadership the text in the annotation
- * @param bean the proxy
- * @param task as Spring has read it. Its runnable calls the method with Spring's observation
- * @param scheduler the qualifier of the scheduler, or empty
+ * @param leadership the name of the leadership, as it is written in {@code @LeaderOnly}
+ * @param bean the proxy of the bean
+ * @param task Spring's task, whose runnable calls the method within Spring's observation
+ * @param scheduler the qualifier of the scheduler, or empty for the default scheduler
+ * @param handle reports that the task was cancelled
  */
 public record ScheduledMethod(
         String leadership, Object bean, Method method, Task task, String scheduler, TaskHandle handle) {
-    /** A task for the scheduler that the annotation names. */
+    /** Wraps the work, so that the router passes it to the scheduler that the annotation names. */
     Runnable asTask(Runnable work) {
         return new Qualified(scheduler, work);
     }
 
-    /** Runs tasks on that scheduler, as soon as it can. */
+    /** Returns an executor that runs tasks on the method's scheduler as soon as possible. */
     public Executor executor(TaskScheduler router) {
         String qualifier = scheduler;
         Clock clock = clock(router);
@@ -41,7 +45,10 @@ public record ScheduledMethod(
         };
     }
 
-    /** Spring's router does not show the clock of the scheduler behind it, but a trigger is given that clock. */
+    /**
+     * Returns the clock of the method's scheduler. Spring's router does not expose that clock, but a trigger receives
+     * it. So this method schedules a trigger that notes the clock and never fires.
+     */
     public Clock clock(TaskScheduler router) {
         AtomicReference<Clock> found = new AtomicReference<>(router.getClock());
         var unused = router.schedule(asTask(() -> {}), context -> {
@@ -51,7 +58,7 @@ public record ScheduledMethod(
         return Objects.requireNonNull(found.get());
     }
 
-    /** Runs the work at the times of the task, as Spring would. */
+    /** Runs the work at the times of the task, as Spring would, until the result is disposed. */
     public Disposable timer(TaskScheduler router, Runnable work) {
         Future<?> timer;
         if (task instanceof IntervalTask interval) {

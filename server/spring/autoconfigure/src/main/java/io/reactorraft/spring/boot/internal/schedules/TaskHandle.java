@@ -13,7 +13,11 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** Hears of {@link ScheduledTask#cancel()}. That class is final, and only cancels the future that a scheduler has answered. Thread-safe. */
+/**
+ * Detects {@link ScheduledTask#cancel()} for a task that {@link JobRegistrar} has taken from Spring, so that the job
+ * stops on this instance. {@code ScheduledTask} is final, and only cancels the future that its scheduler has returned.
+ * So this class acts as that future, and is never run. It is thread-safe.
+ */
 public final class TaskHandle extends FutureTask<Boolean> implements ScheduledFuture<Boolean> {
     private final Sinks.Empty<Void> cancelled = Sinks.empty();
 
@@ -21,7 +25,7 @@ public final class TaskHandle extends FutureTask<Boolean> implements ScheduledFu
         super(() -> true);
     }
 
-    /** A registrar whose tasks never run, and have this future. */
+    /** Returns a registrar that runs nothing, and gives each {@code ScheduledTask} this handle as its future. */
     ScheduledTaskRegistrar registrar() {
         ScheduledTaskRegistrar registrar = new ScheduledTaskRegistrar();
         registrar.setTaskScheduler(new Answering(this));
@@ -38,7 +42,7 @@ public final class TaskHandle extends FutureTask<Boolean> implements ScheduledFu
         cancelled.tryEmitEmpty();
     }
 
-    /** Only the group knows the next firing. */
+    /** Returns 0, because only the group knows the time of the next firing. */
     @Override
     public long getDelay(TimeUnit unit) {
         return 0;
@@ -49,6 +53,7 @@ public final class TaskHandle extends FutureTask<Boolean> implements ScheduledFu
         return Long.compare(0, other.getDelay(TimeUnit.NANOSECONDS));
     }
 
+    /** A scheduler that ignores every task, and always returns the same future. */
     private record Answering(ScheduledFuture<?> future) implements TaskScheduler {
         @Override
         public ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {

@@ -14,17 +14,27 @@ import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 import org.springframework.util.StringUtils;
 
-/** The schedules of tasks that Spring has read from {@code @Scheduled}. Spring's own trigger gives the times of a cron expression. */
+/**
+ * Converts the tasks that Spring has parsed from {@code @Scheduled} into the coordination's {@link Schedule}s. Spring's
+ * own trigger computes the times of a cron expression, so the expression means the same as without {@code @LeaderOnly}.
+ * {@code JobSchedulingProcessor} and {@code RaftJobs} use this class, which has no state.
+ */
 public final class TaskSchedules {
-    /** Leaves room for the zone in a description of 256 characters. */
+    /** The longest cron expression in a description. It leaves room for the zone within the limit of 256 characters. */
     private static final int MAX_EXPRESSION = 200;
 
-    /** The group counts in milliseconds, and Spring in nanoseconds. */
+    /**
+     * Shorter intervals are rounded up to this value, because the group counts in milliseconds and Spring in
+     * nanoseconds.
+     */
     private static final Duration SHORTEST = Duration.ofMillis(1);
 
     private TaskSchedules() {}
 
-    /** The trigger has its zone, or takes that of the clock. */
+    /**
+     * A cron schedule. A trigger without a zone of its own uses the zone of its clock, so the clock is given
+     * {@code zone}.
+     */
     private record Cron(CronTrigger trigger, ZoneId zone) implements Schedule {
         @Override
         public @Nullable Instant next(Instant after) {
@@ -43,7 +53,10 @@ public final class TaskSchedules {
         return new Cron(new CronTrigger(expression.strip(), zone), zone);
     }
 
-    /** The zone is that of the annotation, resolved. If it is empty, the zone of the scheduler counts. */
+    /**
+     * Returns the schedule of a cron, fixed-delay or fixed-rate task. {@code zone} is the annotation's zone, with
+     * placeholders resolved. If it is empty, the scheduler's zone is used.
+     */
     public static Schedule of(Task task, String zone, ZoneId ofScheduler) {
         if (!(task instanceof CronTask cron)) {
             return of((IntervalTask) task);
@@ -63,7 +76,10 @@ public final class TaskSchedules {
                 : Schedule.fixedRate(interval, task.getInitialDelayDuration());
     }
 
-    /** The group notices a changed schedule by its description, so the hash stands for what is cut off. */
+    /**
+     * Shortens a long expression, and appends its hash. The group detects a changed schedule by its description, so a
+     * change in the part that is cut off must still show.
+     */
     private static String shortened(String expression) {
         return expression.length() <= MAX_EXPRESSION
                 ? expression

@@ -16,8 +16,9 @@ import org.springframework.core.type.MethodMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * The application has no {@link LockProvider}, or a {@code @Primary} one that injects another provider. Beside any other provider the
- * starter's would do harm: ShedLock 6 ignores {@code @Primary}, and fails each job if there are two providers.
+ * A condition that matches if the application has no {@link LockProvider}, or has a {@code @Primary} provider that
+ * injects another provider. Beside any other provider the starter's would do harm: ShedLock 6 ignores {@code @Primary},
+ * and fails each job if there are two providers.
  */
 public final class OnlyWrappingLockProviders implements ConfigurationCondition {
 

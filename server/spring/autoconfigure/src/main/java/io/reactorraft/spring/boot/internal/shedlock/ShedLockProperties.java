@@ -4,7 +4,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What ShedLock gets from the group.
+ * The properties of the support for ShedLock.
  *
  * @param keepLockProvider Whether the starter's LockProvider goes before that of an auto-configuration that comes later, as up to release 0.5.
  */

@@ -14,7 +14,10 @@ import org.springframework.core.ReactiveAdapter;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Stands between a dispatcher and one guarded method. It fails the call if the guard behind it skips or cancels the work. Thread-safe. */
+/**
+ * Intercepts a dispatcher's calls of one guarded handler method. It fails the call if the guard behind it skips or
+ * cancels the work. Thread-safe.
+ */
 final class HandlerGuard implements MethodInterceptor {
     private final Method method;
     private final String name;
