@@ -21,23 +21,34 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 
 /**
- * The leaderships under which the jobs of this process run. It gives one up, between two runs, if a waiting instance has at least two
- * fewer. The group grants it to the instance with the fewest, so each move makes the spread more even, and the moves end. One moves at a
- * time, or this process would give away too many. On the {@link JobThread}.
+ * Campaigns for the named leaderships of this process's jobs, and spreads these leaderships evenly over the instances.
+ * Otherwise the instance that starts first would keep all jobs. {@link Jobs} adds each job that is ready, and the
+ * balancer tells the job's {@link JobRunner} whether this process leads.
+ *
+ * <p>A leadership is <em>surplus</em> if an instance that waits for it has at least two leaderships fewer. The balancer
+ * gives a surplus leadership up between two runs. The group grants it to the instance with the fewest, so each move
+ * makes the spread more even, and the moves come to an end. Only one leadership moves at a time, or this process would
+ * give away too many. Used only on the {@link JobThread}.
  */
 final class JobBalancer {
-    /** After a move, so that the group has applied it before the next is considered. */
+    /** The pause after a move, in which the group applies that move before the next move is considered. */
     private static final Duration MOVE_PAUSE = Duration.ofMillis(250);
 
-    /** With so many leaderships, one move too many does no harm, and the long pause would add up to minutes. */
+    /**
+     * With more unwatched leaderships than this, moves have only the short pause. One move too many does no harm then,
+     * and the long pauses would add up to minutes.
+     */
     private static final int MANY = 64;
 
     private static final Duration SHORT_PAUSE = Duration.ofMillis(10);
 
-    /** Between looks at a leadership that should move, and that other work holds. */
-    private static final Duration LOOK_PAUSE = Duration.ofSeconds(5);
+    /** How often a busy surplus leadership is checked again, and how often the watches rotate. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-    /** Leaderships of which the process asks at a time whether they should move. Each change of any leadership costs a read for each. */
+    /**
+     * How many leaderships are watched for a surplus at a time. The number is limited because each change of any
+     * leadership costs one read for each watch.
+     */
     static final int MAX_WATCHED = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(JobBalancer.class);
@@ -46,22 +57,28 @@ final class JobBalancer {
     private final Leaderships leaderships;
     private final Workers workers;
     private final JobThread thread;
-    private final Map<String, Standing> standings = new LinkedHashMap<>();
-    private final Disposable.Swap nextLook = Disposables.swap();
-    private final Map<Standing, Disposable> watched = new LinkedHashMap<>();
-    private final Set<Standing> unwatched = new LinkedHashSet<>(); // led, in the order in which they get a watch
-    private boolean rotates;
-    private boolean moves;
+    private final Map<String, JobLeadership> byName = new LinkedHashMap<>();
+    private final Disposable.Swap nextPoll = Disposables.swap();
+    private final Map<JobLeadership, Disposable> watched = new LinkedHashMap<>();
 
-    /** This process as a candidate for one leadership. */
-    private final class Standing {
+    /** The leaderships that this process holds and does not watch, in the order in which they get a watch. */
+    private final Set<JobLeadership> unwatched = new LinkedHashSet<>();
+
+    private boolean isRotationScheduled;
+    private boolean isMoving;
+
+    /** One named leadership for which this process campaigns, with the jobs that run under it. */
+    private final class JobLeadership {
         private final String name;
         private final List<JobRunner> jobs = new ArrayList<>();
         private final Candidate candidate;
-        private long fence; // 0: it does not lead
+
+        /** The fencing token of the present grant, or 0 if this process does not lead. */
+        private long fence;
+
         private boolean isSurplus;
 
-        Standing(String name) {
+        JobLeadership(String name) {
             this.name = name;
             this.candidate = new Candidate(
                     name, leaderships.run(name, grant -> whileLeading(this, grant.fence())), workers.owner());
@@ -93,117 +110,123 @@ final class JobBalancer {
         this.thread = thread;
     }
 
+    /** Adds a job to a leadership. The first job starts the campaign. */
     void add(String name, JobRunner job) {
-        Standing standing = standings.computeIfAbsent(name, Standing::new);
-        standing.jobs.add(job);
-        if (standing.jobs.size() == 1) {
-            standing.candidate.stand();
+        JobLeadership leadership = byName.computeIfAbsent(name, JobLeadership::new);
+        leadership.jobs.add(job);
+        if (leadership.jobs.size() == 1) {
+            leadership.candidate.stand();
         }
-        job.own(standing.fence != 0);
+        job.own(leadership.fence != 0);
     }
 
+    /** Removes a job from a leadership. The removal of the last job ends the campaign. */
     void remove(String name, JobRunner job) {
-        Standing standing = standings.get(name);
-        if (standing != null && standing.jobs.remove(job) && standing.jobs.isEmpty()) {
-            standings.remove(name);
-            standing.candidate.withdraw();
+        JobLeadership leadership = byName.get(name);
+        if (leadership != null && leadership.jobs.remove(job) && leadership.jobs.isEmpty()) {
+            byName.remove(name);
+            leadership.candidate.withdraw();
         }
     }
 
     private void watchNext() {
         while (watched.size() < MAX_WATCHED && !unwatched.isEmpty()) {
-            Standing next = unwatched.iterator().next();
+            JobLeadership next = unwatched.iterator().next();
             unwatched.remove(next);
             long fence = next.fence;
             watched.put(
                     next,
                     backend.follow(surplus(next))
                             .onErrorComplete() // the jobs run, and stay where they are
-                            .subscribe(answer -> thread.execute(() -> hear(next, fence, answer.getSurplus()))));
+                            .subscribe(answer -> thread.execute(() -> onSurplus(next, fence, answer.getSurplus()))));
         }
-        if (!rotates && !unwatched.isEmpty()) {
-            rotates = true;
-            thread.after(LOOK_PAUSE, this::rotate);
+        if (!isRotationScheduled && !unwatched.isEmpty()) {
+            isRotationScheduled = true;
+            thread.after(POLL_INTERVAL, this::rotate);
         }
     }
 
+    /** Passes the watches on to the next leaderships, so that each leadership gets a chance to move. */
     private void rotate() {
-        rotates = false;
-        for (Standing each : List.copyOf(watched.keySet())) {
+        isRotationScheduled = false;
+        for (JobLeadership each : List.copyOf(watched.keySet())) {
             unwatch(each);
             unwatched.add(each);
         }
         watchNext();
     }
 
-    private void unwatch(Standing standing) {
-        standing.isSurplus = false;
-        unwatched.remove(standing);
-        Disposable watch = watched.remove(standing);
+    private void unwatch(JobLeadership leadership) {
+        leadership.isSurplus = false;
+        unwatched.remove(leadership);
+        Disposable watch = watched.remove(leadership);
         if (watch != null) {
             watch.dispose();
         }
     }
 
-    private Flux<Object> whileLeading(Standing standing, long fence) {
+    private Flux<Object> whileLeading(JobLeadership leadership, long fence) {
         return Flux.never()
-                .doFirst(() -> thread.execute(() -> standing.lead(fence)))
+                .doFirst(() -> thread.execute(() -> leadership.lead(fence)))
                 .doFinally(end -> thread.execute(() -> {
-                    if (standing.fence == fence) {
-                        standing.lead(0);
+                    if (leadership.fence == fence) {
+                        leadership.lead(0);
                     }
                 }));
     }
 
-    private static Query surplus(Standing standing) {
-        return Query.newBuilder().setSurplus(standing.name).build();
+    private static Query surplus(JobLeadership leadership) {
+        return Query.newBuilder().setSurplus(leadership.name).build();
     }
 
-    private void hear(Standing standing, long fence, boolean isSurplus) {
-        if (standing.fence == fence) {
-            standing.isSurplus = isSurplus;
+    private void onSurplus(JobLeadership leadership, long fence, boolean isSurplus) {
+        if (leadership.fence == fence) {
+            leadership.isSurplus = isSurplus;
             spread();
         }
     }
 
-    /** Moves a leadership, if one should move and can. */
+    /** Begins to move one surplus leadership under which neither a job nor other work runs. */
     void spread() {
-        if (moves) {
+        if (isMoving) {
             return;
         }
-        for (Standing standing : watched.keySet()) {
-            if (!standing.isSurplus) {
+        for (JobLeadership leadership : watched.keySet()) {
+            if (!leadership.isSurplus) {
                 continue;
             }
-            if (standing.isBetweenRuns() && !leaderships.isShared(standing.name)) {
-                confirmAndMove(standing);
+            if (leadership.isBetweenRuns() && !leaderships.isShared(leadership.name)) {
+                confirmAndMove(leadership);
                 return;
             }
-            nextLook.update(thread.after(LOOK_PAUSE, this::spread));
+            nextPoll.update(thread.after(POLL_INTERVAL, this::spread));
         }
     }
 
-    /** What was heard may be from before the last move. */
-    private void confirmAndMove(Standing standing) {
-        moves = true;
-        long fence = standing.fence;
-        standing.holdBack(true);
-        backend.ask(surplus(standing), Consistency.LINEARIZABLE)
+    /**
+     * Confirms the surplus by a linearizable read, because the watch may have answered before the last move. The jobs
+     * claim nothing meanwhile, so that no new run prevents the move.
+     */
+    private void confirmAndMove(JobLeadership leadership) {
+        isMoving = true;
+        long fence = leadership.fence;
+        leadership.holdBack(true);
+        backend.ask(surplus(leadership), Consistency.LINEARIZABLE)
                 .map(Answer::getSurplus)
                 .onErrorReturn(false)
-                .subscribe(confirmed -> thread.execute(() -> move(standing, confirmed && standing.fence == fence)));
+                .subscribe(confirmed -> thread.execute(() -> move(leadership, confirmed && leadership.fence == fence)));
     }
 
-    private void move(Standing standing, boolean confirmed) {
-        boolean leaves = confirmed && standing.isBetweenRuns() && !leaderships.isShared(standing.name);
+    private void move(JobLeadership leadership, boolean confirmed) {
+        boolean leaves = confirmed && leadership.isBetweenRuns() && !leaderships.isShared(leadership.name);
         if (leaves) {
-            LOG.info("This instance hands the leadership '{}' to an instance that has fewer", standing.name);
-            standing.lead(0);
-            standing.candidate.stepAside(MOVE_PAUSE);
+            LOG.info("This instance hands the leadership '{}' to an instance that has fewer", leadership.name);
+            leadership.lead(0);
+            leadership.candidate.stepAside(MOVE_PAUSE);
         }
-        standing.holdBack(false);
+        leadership.holdBack(false);
         thread.after(leaves && unwatched.size() > MANY ? SHORT_PAUSE : MOVE_PAUSE, () -> {
-            moves = false;
+            isMoving = false;
             spread();
         });
     }

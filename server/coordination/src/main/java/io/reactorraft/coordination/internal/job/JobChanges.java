@@ -17,40 +17,47 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 
 /**
- * Tells the owners of jobs of changes that they did not make, such as an operator's requests. A client can have only so many streams, so
- * further jobs are looked up together. On the {@link JobThread}.
+ * Notifies the owner of a job of changes that the owner did not make, such as an operator's request to run or pause the
+ * job. A sleeping {@link JobRunner} would otherwise notice such a change only when it next asks the group.
+ *
+ * <p>Each job gets its own stream of changes. But a client can have only a limited number of streams, so all further
+ * jobs share one periodic poll. Used only on the {@link JobThread}.
  */
 final class JobChanges {
-    /** Jobs of one process that hear of a change at once. */
+    /** How many jobs of one process get their own stream, and so learn of a change at once. */
     static final int MAX_FOLLOWED = 1_000;
 
-    /** How often the others are looked up. */
+    /** How often the jobs without a stream are polled. */
     static final Duration LOOK = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(JobChanges.class);
 
     private final Backend backend;
     private final JobThread thread;
-    private final Map<String, LongConsumer> lookedUp = new HashMap<>();
+    private final Map<String, LongConsumer> polled = new HashMap<>();
     private int followed;
-    private boolean looks;
+    private boolean isPolling;
 
     JobChanges(Backend backend, JobThread thread) {
         this.backend = backend;
         this.thread = thread;
     }
 
-    /** @param told is given the revision of the job; 0: the group knows no such job */
-    Disposable follow(String id, LongConsumer told) {
+    /**
+     * Reports the revisions of a job until the result is disposed of.
+     *
+     * @param onRevision receives the job's revision, which may be unchanged, or 0 if the group knows no such job
+     */
+    Disposable follow(String id, LongConsumer onRevision) {
         if (followed >= MAX_FOLLOWED) {
-            lookedUp.put(id, told);
-            lookLater();
-            return () -> lookedUp.remove(id, told);
+            polled.put(id, onRevision);
+            pollLater();
+            return () -> polled.remove(id, onRevision);
         }
         followed++;
         Disposable stream = backend.follow(Query.newBuilder().setJob(id).build())
                 .subscribe(
-                        answer -> thread.execute(() -> told.accept(answer.getJobRevision())),
+                        answer -> thread.execute(() -> onRevision.accept(answer.getJobRevision())),
                         error -> LOG.warn(
                                 "The job '{}' notices an operator's requests only at its next firing: {}",
                                 id,
@@ -61,27 +68,27 @@ final class JobChanges {
         };
     }
 
-    private void lookLater() {
-        if (!looks && !lookedUp.isEmpty()) {
-            looks = true;
-            thread.after(LOOK, () -> lookAfter(""));
+    private void pollLater() {
+        if (!isPolling && !polled.isEmpty()) {
+            isPolling = true;
+            thread.after(LOOK, () -> pollPageAfter(""));
         }
     }
 
-    private void lookAfter(String id) {
+    private void pollPageAfter(String id) {
         backend.ask(Queries.jobsAfter(id), Consistency.STALE)
                 .map(Answer::getJobsList)
                 .onErrorReturn(List.of())
-                .subscribe(page -> thread.execute(() -> tell(page)));
+                .subscribe(page -> thread.execute(() -> onPage(page)));
     }
 
-    private void tell(List<StoredJob> page) {
-        page.forEach(job -> lookedUp.getOrDefault(job.getId(), revision -> {}).accept(job.getRevision()));
+    private void onPage(List<StoredJob> page) {
+        page.forEach(job -> polled.getOrDefault(job.getId(), revision -> {}).accept(job.getRevision()));
         if (page.size() == Listings.MAX_ITEMS) {
-            lookAfter(page.get(page.size() - 1).getId());
+            pollPageAfter(page.get(page.size() - 1).getId());
         } else {
-            looks = false;
-            lookLater();
+            isPolling = false;
+            pollLater();
         }
     }
 }

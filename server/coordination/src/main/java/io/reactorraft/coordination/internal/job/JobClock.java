@@ -5,13 +5,16 @@ import io.reactorraft.coordination.internal.threads.Workers;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The log's time as a process knows it: that of an answer, and what has passed since the answer came. Immutable.
+ * Estimates the log's present time: the time in a reply of the group, plus the time that has passed since the reply
+ * arrived. Jobs go by the log's time, so that an instance with a fast clock cannot use up future firings. A clock that
+ * starts at 0 serves as a stopwatch. Immutable.
  *
- * @param toldMillis the time of the entry
- * @param toldAtNanos when the answer came, by {@link Workers#nanoTime}
+ * @param toldMillis the log's time in the reply
+ * @param toldAtNanos when the reply arrived, by {@link Workers#nanoTime}
  */
 record JobClock(Workers workers, long toldMillis, long toldAtNanos) {
 
+    /** Returns a clock that shows the given time at this moment. */
     static JobClock told(Workers workers, long millis) {
         return new JobClock(workers, millis, workers.nanoTime().getAsLong());
     }
@@ -21,8 +24,9 @@ record JobClock(Workers workers, long toldMillis, long toldAtNanos) {
     }
 
     /**
-     * The time by which firings are due. It waits for this machine's clock, too, or a job of midnight would see yesterday's date. A clock
-     * that is far behind delays jobs only a little.
+     * Returns the time up to which firings are due. This machine's clock must have reached a firing, too, or a job that
+     * fires at midnight would see yesterday's date. A clock that is far behind delays a job by at most
+     * {@link JobMemory#CLOCK_ERROR_MILLIS}.
      */
     long dueMillis() {
         long log = logMillis();

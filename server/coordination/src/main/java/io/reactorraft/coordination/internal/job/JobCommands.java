@@ -12,13 +12,16 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Proposes the commands of all jobs of this process, only so many at a time. Thousands of jobs may be due in one second, and the group
- * would refuse heartbeats with them. Each job has one command that waits. Thread-safe.
+ * Proposes the commands of all jobs of this process, and limits how many commands are in flight. Thousands of jobs may
+ * be due in the same second, and an overloaded group would refuse the session's heartbeats along with their commands.
+ *
+ * <p>Further commands wait in their order. The number of jobs bounds that queue, since a job waits for one command at a
+ * time. Thread-safe.
  */
 public final class JobCommands {
     static final int MAX_IN_FLIGHT = 256;
 
-    /** Changes no state under any version: see {@link Rules#THIRD}. */
+    /** Asks the leader to raise the rules to {@link Rules#THIRD}. It changes no replicated state under any version. */
     public static final JobCommand WANT_THIRD_RULES =
             JobCommand.newBuilder().setRevision(Rules.THIRD_VERSION).build();
 
@@ -32,7 +35,10 @@ public final class JobCommands {
         this.workers = workers;
     }
 
-    /** Tries once. A command that has failed keeps its place for a moment, so an outage costs little with many jobs. */
+    /**
+     * Proposes the command once, as soon as a place is free. If more than half of the places are taken, a failed
+     * command keeps its place for a moment. That slows the retries of many jobs down during an outage.
+     */
     public Mono<Result> propose(JobCommand command) {
         Mono<Result> proposal = Mono.defer(() -> backend.propose(Commands.job(command)))
                 .onErrorResume(error -> isCrowded()
@@ -45,6 +51,7 @@ public final class JobCommands {
         return inFlight > MAX_IN_FLIGHT / 2;
     }
 
+    /** Returns a sink that completes when the command may be sent. */
     private synchronized Sinks.Empty<Void> enter() {
         Sinks.Empty<Void> place = Sinks.empty();
         if (inFlight < MAX_IN_FLIGHT) {
@@ -56,6 +63,7 @@ public final class JobCommands {
         return place;
     }
 
+    /** Removes a waiting command from the queue, or gives the place of an ended command to the next command. */
     private synchronized void leave(Sinks.Empty<Void> place) {
         if (waiting.remove(place)) {
             return;

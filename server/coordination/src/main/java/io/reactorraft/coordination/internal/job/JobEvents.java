@@ -13,13 +13,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the application what became of the firings of one job, and logs those that are lost. Thread-safe. */
+/**
+ * Reports what became of the firings of one job, so that no firing is lost silently. {@link JobRunner} and
+ * {@link JobRun} call this class, which makes a {@link JobEvent} for the job's subscriber. It also logs a warning for
+ * timeouts, and for missed, unknown and broken-off firings. Thread-safe.
+ */
 final class JobEvents {
     private static final Logger LOG = LoggerFactory.getLogger(JobEvents.class);
 
     private final String job;
     private final Consumer<JobEvent> subscriber;
 
+    /** The beginning of the memory for which unknown firings were last logged. Each beginning gets one warning. */
     private volatile long warnedOfSince;
 
     JobEvents(String job, Consumer<JobEvent> subscriber) {
@@ -27,7 +32,11 @@ final class JobEvents {
         this.subscriber = subscriber;
     }
 
-    /** @param before the job without this run */
+    /**
+     * Reports a claimed run, and the earlier firings that were merged into the run.
+     *
+     * @param before the job as it was before the claim
+     */
     void began(StoredRun run, StoredJob before, StoredJob after) {
         long merged = after.getCounts().getMerged() - before.getCounts().getMerged();
         if (merged > 0) {
@@ -57,7 +66,11 @@ final class JobEvents {
         tell(Kind.UNKNOWN, run, Duration.ZERO, null);
     }
 
-    /** @param before the job to which the pass was applied */
+    /**
+     * Reports a pass that the group has accepted: either a broken-off run, or firings that were settled without a run.
+     *
+     * @param before the job as it was before the pass
+     */
     void passed(JobPass pass, StoredJob before) {
         if (pass.getWhy() == JobPass.Why.BROKEN_OFF_REPORTED) {
             StoredRun run = before.getLast();

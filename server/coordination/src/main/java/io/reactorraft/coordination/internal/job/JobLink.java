@@ -16,9 +16,13 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** The way from one job of this process to the group's memory of it. Thread-safe. */
+/**
+ * Connects one job of this process to the group's memory of that job. {@link JobRunner} and {@link JobRun} reach the
+ * group's memory only through this class. It adds the ids of the job and the instance to each command, retries on
+ * request, and pairs each result with the log's time. Thread-safe.
+ */
 final class JobLink {
-    /** Between tries while the group does not answer. */
+    /** The pause between two attempts while the group does not answer. */
     static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final String id;
@@ -28,14 +32,14 @@ final class JobLink {
     private final LateOutcomes lateOutcomes;
     private final Workers workers;
 
-    /** The answer to a command, when it came, and when the command was sent. */
+    /** The group's reply to a command. It contains the job's present state, even if the command was refused. */
     record Reply(Result result, JobClock clock, long sentAtNanos) {
 
         boolean isDone() {
             return result.getOutcome() == Result.Outcome.DONE;
         }
 
-        /** Whether all members know jobs. If not, the reply says nothing else. */
+        /** Returns whether all members support jobs. If they do not, the reply contains nothing else. */
         boolean hasMemory() {
             return result.hasJob();
         }
@@ -44,12 +48,12 @@ final class JobLink {
             return result.getJob().getThirdRules();
         }
 
-        /** Whether the group has refused this outcome only because it lacks version 4 of the rules. */
+        /** Returns whether the group has refused this outcome only because it lacks version 4 of the rules. */
         boolean stillLacks(JobFinish finish) {
             return JobRules.takesLateOutcome(result.getJob().getJob(), finish);
         }
 
-        /** Null: the group knows no such job. */
+        /** Returns the job after the command, or null if the group knows no such job. */
         @Nullable
         StoredJob job() {
             return result.getJob().hasJob() ? result.getJob().getJob() : null;
@@ -75,7 +79,7 @@ final class JobLink {
         return id;
     }
 
-    /** Tries once. */
+    /** Sends the command once. */
     Mono<Reply> send(JobCommand.Builder command) {
         return backend.ready().then(Mono.defer(() -> {
             long sent = workers.nanoTime().getAsLong();
@@ -85,7 +89,7 @@ final class JobLink {
         }));
     }
 
-    /** Tries until the group answers or rejects. */
+    /** Sends the command again and again, until the group replies or rejects the command. */
     Mono<Reply> insist(JobCommand.Builder command) {
         return send(command)
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY)
@@ -93,27 +97,29 @@ final class JobLink {
                         .scheduler(workers.owner()));
     }
 
-    /** As {@link LateOutcomes#keep}. */
+    /**
+     * Keeps an outcome that was not recorded in time, and sends it in the background: see {@link LateOutcomes#keep}.
+     */
     Mono<Void> keep(JobFinish finish) {
         return lateOutcomes.keep(id, finish, insist(JobCommand.newBuilder().setFinish(finish)));
     }
 
-    /** As {@link LateOutcomes#sent}. */
+    /** Completes once this job need not wait for a kept outcome: see {@link LateOutcomes#sent}. */
     Mono<Void> lateOutcomeSent() {
         return lateOutcomes.sent(id);
     }
 
-    /** Whether the instance of this broken-off run may be about to send the run's outcome. */
+    /** Returns whether the instance of this broken-off run may be about to send the run's outcome. */
     boolean mayGetLateOutcome(StoredRun run) {
         return !run.getInstance().equals(backend.id()) && lateOutcomes.mayComeFromOthers();
     }
 
-    /** A later reply tells whether the group has gone on to that version. */
+    /** Asks the group for version 3 of the rules. Later replies show whether that version is in force. */
     void wantThirdRules() {
         commands.propose(JobCommands.WANT_THIRD_RULES).onErrorComplete().subscribe();
     }
 
-    /** As {@link JobChanges#follow}, and on its thread. */
+    /** Reports the job's revisions: see {@link JobChanges#follow}. Call this only on the {@link JobThread}. */
     Disposable follow(LongConsumer told) {
         return changes.follow(id, told);
     }

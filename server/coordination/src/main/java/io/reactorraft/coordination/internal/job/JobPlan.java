@@ -15,18 +15,31 @@ import java.time.Instant;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Decides from the schedule and the group's memory what an owner does next. Has no state. Times are milliseconds of the log's time. */
+/**
+ * Decides what the owner of a job does next: claim a run, settle firings without a run, correct the job's times, or
+ * wait. The group's memory knows no schedules, so all rules about what is due, late or missed are here. Begin with
+ * {@link #next}.
+ *
+ * <p>The class has no state and does no I/O. It decides from the schedule, the stored job and the time, so a new owner
+ * goes on where the last owner stopped. {@link JobRunner} and {@link JobRun} send the commands. All times are
+ * milliseconds of the log's time.
+ */
 final class JobPlan {
-    /** Firings that one step counts. A long gap takes several steps, so that no thread is busy for long. */
+    /**
+     * How many firings of a calendar one command settles. A long gap takes several commands, so that no thread is busy
+     * for long.
+     */
     static final int MAX_COUNTED = 1_000;
 
-    /** Clocks that differ as they may do not put a job so far ahead. */
+    /** A time that lies further ahead than this cannot be explained by the permitted difference between clocks. */
     private static final long AHEAD_MILLIS = 3 * JobMemory.CLOCK_ERROR_MILLIS;
 
     private final JobSpec job;
+
+    /** The fixed rate or delay, or null if the schedule is a calendar. */
     private final JobSpec.@Nullable Pace interval;
 
-    /** Firings that follow one another, and the first firing after them. */
+    /** A number of consecutive firings, the time of the last of them, and the time of the firing after them. */
     private record Span(long count, long last, long next) {}
 
     JobPlan(JobSpec job) {
@@ -35,24 +48,25 @@ final class JobPlan {
     }
 
     /**
-     * What an owner knows at a decision.
+     * The circumstances of one decision.
      *
-     * @param now as {@link JobClock#dueMillis}
-     * @param untouchedSince as {@link JobPast#untouchedSince}
+     * @param now the time up to which firings are due: see {@link JobClock#dueMillis}
+     * @param untouchedSince from when on no earlier group has run a firing: see {@link JobPast#untouchedSince}
      */
     record Moment(long now, boolean hasRulesV3, OptionalLong untouchedSince) {}
 
     /**
-     * Makes a job that the group does not know.
+     * Returns the command that creates a job which the group does not know.
      *
-     * @param from the firings count from this time
-     * @param since the group does not know whether firings before this time have run
-     * @param earlier what an earlier group knew, perhaps before its last claims
+     * @param from the time from which the firings count
+     * @param since the time before which the group does not know whether firings have run
+     * @param earlier the job as an earlier group knew it, perhaps without its last claims, or null
      */
     JobCommand.Builder create(long from, long since, @Nullable StoredJob earlier) {
         long first =
                 interval == null ? after(from) : from + interval.initialDelay().toMillis();
-        if (earlier != null && hasSchedule(earlier) && earlier.getSeen() <= from + JobMemory.MAX_SETBACK.toMillis()) {
+        // The job keeps its next firing from the lost group, unless that group's clock was far ahead.
+        if (earlier != null && hasSameSchedule(earlier) && earlier.getSeen() <= from + JobMemory.MAX_SETBACK.toMillis()) {
             first = earlier.getNext() == NEVER ? after(from) : earlier.getNext();
         }
         return JobCommand.newBuilder().setDefine(define(first).setSince(since));
@@ -66,54 +80,76 @@ final class JobPlan {
         return interval == null;
     }
 
-    /** Adds the firings of a calendar from this time until the beginning of a new job; null: there are none. */
+    /**
+     * Returns a command that moves the first firing of a new calendar back to the first firing after the given time.
+     * Returns null if that would add no firing, or if the job has already fired.
+     */
     JobCommand.@Nullable Builder countFrom(StoredJob known, long from) {
-        boolean isNew = interval == null && hasSchedule(known) && known.getSettled() == 0 && !known.hasOpen();
+        boolean isNew = interval == null && hasSameSchedule(known) && known.getSettled() == 0 && !known.hasOpen();
         return isNew && after(from) < Math.min(known.getNext(), known.getSince())
                 ? JobCommand.newBuilder().setRevision(known.getRevision()).setDefine(define(after(from)))
                 : null;
     }
 
-    /** The command that is due for a job without an open run; null: none before {@link #wakeTime}. A begin lacks its fence. */
+    /**
+     * Returns the next command for a job without an open run, or null if nothing is due before {@link #wakeTime}. The
+     * first rule that applies wins, and the owner asks again after each command. A claim still lacks its fencing token,
+     * which {@link JobRun} adds.
+     */
     JobCommand.@Nullable Builder next(StoredJob known, Moment moment) {
         long now = moment.now;
+        // The group refuses the command if the job has changed since the known revision.
         JobCommand.Builder command = JobCommand.newBuilder().setRevision(known.getRevision());
-        if (!hasSchedule(known)) {
+        // A changed schedule comes first, because the stored next firing belongs to the old schedule.
+        if (!hasSameSchedule(known)) {
             return command.setDefine(define(firstOfNewSchedule(known, now)));
         }
+        // The group keeps only the last run. So a broken-off run must be reported before another run replaces it.
         if (JobRules.isUnreported(known.getLast())) {
             return command.setPass(JobPass.newBuilder().setWhy(JobPass.Why.BROKEN_OFF_REPORTED));
         }
+        // For the same reason, a repeat comes before any other run. Like a firing, a repeat must not be too late.
         if (JobRules.isRepeatable(known, job.maxRepeats())
                 && now - known.getLast().getEnded() <= job.latenessMillis()) {
             return command.setBegin(begin(JobBegin.Cause.REPEAT));
         }
+        // An operator's request is for a run at once, so it waits neither for a retry nor for the end of a pause.
         if (known.getRequested() != 0) {
             return command.setBegin(begin(JobBegin.Cause.REQUEST));
         }
+        // The next firing is later than the schedule allows, so the job would be idle for too long. If no other time is
+        // wrong, a new definition corrects that without version 3 of the rules, which release 0.4 cannot follow.
         if (isAhead(known, now) && !hasFutureTimes(known, now)) {
             return command.setDefine(
                     define(Math.max(latestNext(known, now), Math.max(known.getSettled() + 1, known.getSince()))));
         }
+        // Here a fast clock has left other times in the future, too. Only a rewind can set these times back.
         if (isAhead(known, now) && moment.hasRulesV3) {
             return command.setRewind(JobDefine.newBuilder().setNext(latestNext(known, now)));
         }
+        // The next firing is right, but another time in the future would have it skipped or reported as unknown.
         if (isHeldUp(known, now) && moment.hasRulesV3) {
             return command.setRewind(JobDefine.newBuilder().setNext(known.getNext()));
         }
+        // Later firings wait for a retry, because their run would replace the failed run. Before version 3 the group
+        // refuses retries, so the job goes on without them.
         if (moment.hasRulesV3 && awaitsRetry(known, now)) {
             return retryTime(known, now) > now ? null : command.setBegin(begin(JobBegin.Cause.RETRY));
         }
+        // The group repeats only broken-off runs. A run whose outcome was lost with its group gets an extra firing
+        // instead, at the earliest time that the group lets an owner claim.
         if (repeatsUnknownRun(known, moment)) {
             return command.setDefine(define(known.getSince()));
         }
+        // A paused job settles nothing. The firings of the pause are counted as skipped when the job is resumed.
         if (known.getPaused() || known.getNext() > now) {
             return null;
         }
+        // A firing is due. If it is older than the memory, a lost group may already have run it.
         return known.getNext() < known.getSince() ? beforeTheMemory(command, known, moment) : due(command, known, now);
     }
 
-    /** When to decide again, if no command is due. */
+    /** Returns when to decide again, after {@link #next} has returned null. */
     long wakeTime(StoredJob known, Moment moment) {
         if (known.getPaused()) {
             return NEVER;
@@ -124,12 +160,12 @@ final class JobPlan {
         return known.getNext() > moment.now ? known.getNext() : known.getSince();
     }
 
-    /** Whether the job may come to need version 3 of the rules. */
+    /** Returns whether the job has retries, and so will need version 3 of the rules if a run fails. */
     boolean hasRetries() {
         return job.maxRetries() > 0;
     }
 
-    /** Whether the job needs version 3 of the rules now. */
+    /** Returns whether a retry or a rewind is pending. Both need version 3 of the rules. */
     boolean needsThirdRules(StoredJob known, long now) {
         return awaitsRetry(known, now) || isHeldUp(known, now) || (isAhead(known, now) && hasFutureTimes(known, now));
     }
@@ -138,20 +174,24 @@ final class JobPlan {
         return JobRules.isRetriable(known, job.maxRetries()) && now - retryTime(known, now) <= job.latenessMillis();
     }
 
-    /** The time of the log may have been set back since the failure. */
+    /** Returns when the retry is due. It is due at once if the log's time was set far back after the failure. */
     private long retryTime(StoredJob known, long now) {
         long ended = known.getLast().getEnded();
         return ended > now + AHEAD_MILLIS ? now : ended + job.retryMillis();
     }
 
-    /** Whether a calendar waits because firings were settled while the time of the log was ahead. They are never repeated. */
+    /**
+     * Returns whether a calendar has to wait because future firings were settled while the log's time was ahead. These
+     * firings never run a second time.
+     */
     boolean standsStill(StoredJob known, long now) {
-        return interval == null && hasSchedule(known) && known.getSettled() > now + AHEAD_MILLIS;
+        return interval == null && hasSameSchedule(known) && known.getSettled() > now + AHEAD_MILLIS;
     }
 
     /**
-     * Whether the next firing is later than the schedule allows, and may be moved: a clock was ahead, or the initial delay was longer.
-     * A calendar of which a firing was settled stays as it is.
+     * Returns whether the next firing is later than the schedule allows, and may be brought forward. That happens after
+     * a clock was ahead, or after the initial delay was shortened. A calendar with a settled firing is never brought
+     * forward, since that firing could run twice.
      */
     private boolean isAhead(StoredJob known, long now) {
         if (interval == null) {
@@ -161,7 +201,10 @@ final class JobPlan {
         return known.getNext() - AHEAD_MILLIS > Math.max(latestNext(known, now), after(now));
     }
 
-    /** Whether the coming firings would be passed over, because the job was resumed or its memory began while a clock was ahead. */
+    /**
+     * Returns whether the coming firings would be settled without a run, because the job was resumed or its memory
+     * began while a clock was ahead.
+     */
     private boolean isHeldUp(StoredJob known, long now) {
         return known.getNext() > now
                 && hasFutureTimes(known, now)
@@ -172,13 +215,18 @@ final class JobPlan {
         return Math.max(known.getSettled(), Math.max(known.getSince(), known.getResumed())) > now + AHEAD_MILLIS;
     }
 
+    /** Returns the latest time that the schedule allows for the next firing. */
     private long latestNext(StoredJob known, long now) {
         return interval != null && known.getSettled() == 0
                 ? now + interval.initialDelay().toMillis()
                 : after(now);
     }
 
-    /** The run was open when its group was lost. A run that stood in for another is not repeated, or a fatal job would never end. */
+    /**
+     * Returns whether the last run was open when its group was lost, and is to be repeated by a substitute run. That
+     * never happens after an operator's restore. A substitute gets no substitute itself, or a job that kills its group
+     * would run again for ever.
+     */
     private boolean repeatsUnknownRun(StoredJob known, Moment moment) {
         StoredRun run = known.getLast();
         return run.getOutcome() == RunOutcome.RUN_UNKNOWN
@@ -188,19 +236,25 @@ final class JobPlan {
                 && moment.now - run.getBegan() <= job.latenessMillis()
                 && known.getSettled() < known.getSince()
                 && known.getSince() < known.getNext()
-                && !stoodIn(run);
+                && !isSubstitute(run);
     }
 
-    /** The group has no field for this. Such a run is claimed for a time that its schedule does not have. */
-    private boolean stoodIn(StoredRun run) {
+    /**
+     * Returns whether this run is a substitute for a run of a lost group. No field stores that fact, so a substitute is
+     * recognized by a scheduled time that is off the schedule.
+     */
+    private boolean isSubstitute(StoredRun run) {
         return interval == null
                 ? after(run.getScheduled() - 1) != run.getScheduled()
                 : run.getScheduled() == run.getFirst() + 1;
     }
 
     /**
-     * The group lets nobody claim a firing from before its memory. So one that may run is postponed to the time at which the memory
-     * begins, and {@link #asScheduled} finds its own time again.
+     * Decides about a due firing from before the beginning of the memory. The firing may run if no earlier group can
+     * have run it, or if the job accepts a second run by having repeats. After an operator's restore it never runs.
+     *
+     * <p>The group refuses every claim of such a firing. So a firing that may run is postponed to the beginning of the
+     * memory, and {@link #asScheduled} finds its original time again.
      */
     private JobCommand.@Nullable Builder beforeTheMemory(JobCommand.Builder command, StoredJob known, Moment moment) {
         long first = known.getNext();
@@ -216,14 +270,20 @@ final class JobPlan {
                     JobPass.Why.UNKNOWN, span(first, Math.min(moment.now, Math.min(since, runsFrom) - 1))));
         }
         if (moment.now < since) {
+            // The memory begins a few seconds in the future, and no firing can be claimed until then.
             return null;
         }
+        // Merge the old firings into a later firing if that is due. Otherwise postpone the last old firing.
         Span all = span(first, delayMillis() == 0 ? since - 1 : first);
         boolean hasSuccessor = delayMillis() == 0 && all.next <= moment.now;
         return command.setPass(pass(JobPass.Why.MERGED, hasSuccessor ? all : new Span(all.count - 1, all.last, since)));
     }
 
-    /** The run with the time of the calendar for which it stands. */
+    /**
+     * Returns the run with the scheduled time that the application expects. If a firing of a calendar was postponed to
+     * the beginning of the memory, no field stores its original time, which is the last firing up to that beginning. A
+     * schedule can only step forwards, so a binary search finds that firing.
+     */
     StoredRun asScheduled(StoredRun run, StoredJob known) {
         long since = known.getSince();
         if (interval != null || run.getManual() || run.getScheduled() != since || after(0) > since) {
@@ -241,33 +301,43 @@ final class JobPlan {
         return run.toBuilder().setFirst(after(low)).setScheduled(after(low)).build();
     }
 
+    /**
+     * Returns the command for the firings that are due: first the passes for those that must not run, then the claim.
+     */
     private JobCommand.Builder due(JobCommand.Builder command, StoredJob known, long now) {
         long first = known.getNext();
+        // The operator has paused the job so that these firings do not run, and so they are not made up.
         if (first <= known.getResumed()) {
             return command.setPass(pass(JobPass.Why.SKIPPED, span(first, Math.min(now, known.getResumed()))));
         }
+        // The limit on lateness keeps, for instance, a night's work from running during the day.
         if (now - first > job.latenessMillis()) {
             return command.setPass(pass(JobPass.Why.MISSED, span(first, now - job.latenessMillis() - 1)));
         }
         Span all = span(first, delayMillis() == 0 ? now : first); // a fixed delay has one firing at a time
+        // More firings are due than one command counts. Settle these, so that the run gets the latest time.
         if (delayMillis() == 0 && all.next <= now) {
             return command.setPass(pass(JobPass.Why.MERGED, all));
         }
-        boolean standsIn = interval != null
+        // The extra millisecond marks a substitute for a run of a lost group: see isSubstitute.
+        boolean substitutes = interval != null
                 && all.last == known.getSince()
                 && all.last + 1 < all.next
                 && known.getLast().getOutcome() == RunOutcome.RUN_UNKNOWN;
         return command.setBegin(begin(JobBegin.Cause.SCHEDULE)
-                .setScheduled(standsIn ? all.last + 1 : all.last)
+                .setScheduled(substitutes ? all.last + 1 : all.last)
                 .setMerged(all.count - 1)
                 .setNext(all.next));
     }
 
-    private boolean hasSchedule(StoredJob known) {
+    private boolean hasSameSchedule(StoredJob known) {
         return known.getSchedule().equals(job.schedule().description());
     }
 
-    /** A calendar applies from now, or from the old firing that is due. So it makes up for nothing that was not due under the old one. */
+    /**
+     * Returns the first firing after a change of the schedule. A calendar applies from now, or from the old firing that
+     * is due, so it makes up nothing that was not due under the old schedule. An interval counts from the last run.
+     */
     private long firstOfNewSchedule(StoredJob known, long now) {
         if (interval == null) {
             return after(Math.max(known.getSettled(), Math.min(now, known.getNext() - 1)));
@@ -286,6 +356,7 @@ final class JobPlan {
         return JobBegin.newBuilder().setCause(cause).setDelayMillis(delayMillis());
     }
 
+    /** Returns the length of a fixed delay, or 0 for any other schedule. */
     private long delayMillis() {
         return interval != null && interval.fromEnd() ? interval.length().toMillis() : 0;
     }
@@ -298,7 +369,7 @@ final class JobPlan {
                 .setNext(span.next);
     }
 
-    /** From the firing {@code first} to {@code until}, which is not earlier. */
+    /** Counts the firings from the firing {@code first} up to the time {@code until}, which must not be earlier. */
     private Span span(long first, long until) {
         if (interval != null) {
             long length = interval.length().toMillis();
@@ -312,6 +383,9 @@ final class JobPlan {
         return span;
     }
 
+    /**
+     * Returns the first firing after this time, or {@code NEVER}. Calls the application's schedule, which may throw.
+     */
     private long after(long time) {
         Instant from = Instant.ofEpochMilli(time);
         Instant next = job.schedule().next(from);

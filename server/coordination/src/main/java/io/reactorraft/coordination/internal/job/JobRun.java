@@ -33,11 +33,16 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * One try to run a job: takes the job's lock, waits for its turn, claims a firing, runs the work, records the outcome, and releases the
- * lock. If the session is lost on the way, the work is cancelled, and the group finds the run broken off. An outcome that the work has
- * reached all the same goes to {@link LateOutcomes}. Thread-safe.
+ * Makes one attempt to run a job: takes the job's lock, waits for a thread, claims a firing, runs the work, records the
+ * outcome, and releases the lock. {@link JobRunner} creates one object for each attempt.
+ *
+ * <p>The lock keeps two runs from overlapping. The claim comes as late as possible because it uses the firing up: until
+ * the claim, a stop leaves the firing to the next owner. If the session is lost on the way, the work is cancelled, and
+ * the group closes the run as broken off. If the work has succeeded or failed all the same, its outcome goes to
+ * {@link LateOutcomes}. Thread-safe.
  */
 final class JobRun {
+    /** The pause after a refused turn, before the runner tries again. */
     private static final Duration TURN_PAUSE = Duration.ofSeconds(1);
 
     private final JobPlan plan;
@@ -48,13 +53,26 @@ final class JobRun {
     private final JobLink link;
     private final JobEvents events;
     private final Function<? super Firing, ? extends Publisher<?>> work;
+
+    /** Decides the race between the claim and {@link #abandon}. The first of the two sets this flag, and wins. */
     private final AtomicBoolean decided = new AtomicBoolean();
-    private final AtomicReference<@Nullable JobFinish> outcome = new AtomicReference<>(); // the first one counts
+
+    /** The outcome of the run. The end of the work and the timeout race for it, and the first counts. */
+    private final AtomicReference<@Nullable JobFinish> outcome = new AtomicReference<>();
+
     private final Disposable.Swap timer = Disposables.swap();
     private volatile @Nullable Firing firing;
+
+    /** The claimed run, or null until the group has accepted the claim. */
     private volatile @Nullable Begun begun;
+
+    /** Whether the application's work was called. Work that was never called has no outcome to keep. */
     private volatile boolean isCalled;
+
+    /** Whether the work was cancelled, so that its later signals do not count as its outcome. */
     private volatile boolean isCancelled;
+
+    /** Whether the group has given its final reply to the outcome, which therefore need not be sent again. */
     private volatile boolean isRecorded;
 
     private record Begun(StoredRun run, long nanos) {}
@@ -77,9 +95,11 @@ final class JobRun {
     }
 
     /**
-     * Emits the group's last answer once the lock is released, or nothing if the job must be asked for anew.
+     * Makes the attempt. Emits the group's last reply once the lock is released. Completes empty if there is no such
+     * reply, so that the runner must read the job again.
      *
-     * @param due asked once the turn has begun, which may be much later; anything but a begin ends the try
+     * @param due decides again once a thread is free, because the wait may have been long. The attempt ends unless the
+     *     result is a claim
      */
     Mono<JobLink.Reply> start(StoredJob known, Supplier<JobCommand.@Nullable Builder> due) {
         return withLock((held, grant) -> turn.begin()
@@ -88,7 +108,7 @@ final class JobRun {
                         : Mono.delay(TURN_PAUSE, workers.owner()).then(Mono.empty())));
     }
 
-    /** Completes once the open run of another try has ended. */
+    /** Completes once the open run of another attempt has ended, by waiting for the lock which that run holds. */
     Mono<JobLink.Reply> awaitOpenRun() {
         return withLock((held, grant) -> Mono.empty());
     }
@@ -111,24 +131,26 @@ final class JobRun {
         return released;
     }
 
-    /** Whether the try has begun to claim a firing. */
+    /** Returns whether the attempt has begun to claim a firing, or was abandoned. */
     boolean isDecided() {
         return decided.get();
     }
 
-    /** Keeps a try that still waits for the lock or its turn from claiming anything. Answers false if it is too late for that. */
+    /** Keeps an attempt that still waits for the lock or a thread from claiming. Returns false if it is too late. */
     boolean abandon() {
         return decided.compareAndSet(false, true);
     }
 
     private LockedWork<Object> askForLock() {
         LockRequest claim = lock.ask();
-        // After a pause of the process, the owner's thread may not have noticed the loss yet.
-        // Or that thread finds a confirmed heartbeat, and keeps the session. So the run must end by itself.
+        // Check the session right before the call: after a pause of the process, the session's thread may not have
+        // noticed a loss yet. That thread may also find a confirmed heartbeat and keep the session. So the run must
+        // break itself off, or it would stay open for ever.
         return new LockedWork<>(
                 claim, grant -> owner.holds(claim) ? call() : Flux.error(new CancellationException()), workers);
     }
 
+    /** Calls the work. The context carries the turn, by which Spring's {@code ThreadTurn} finds the reserved thread. */
     private Flux<Object> call() {
         Firing claimed = Objects.requireNonNull(firing);
         isCalled = true;
@@ -136,7 +158,10 @@ final class JobRun {
                 .contextWrite(context -> context.put(Firing.class, claimed).put(JobTurn.class, turn));
     }
 
-    /** Asks until the group answers. Otherwise a firing might be claimed, and never run. */
+    /**
+     * Claims the firing, and runs the work if the claim holds. The claim is sent until the group replies. Otherwise a
+     * lost reply would leave a firing that is claimed and never runs.
+     */
     private Mono<JobLink.Reply> claim(
             LockedWork<Object> held, Grant grant, StoredJob known, JobCommand.@Nullable Builder command) {
         if (command == null || !command.hasBegin() || !decided.compareAndSet(false, true)) {
@@ -145,6 +170,7 @@ final class JobRun {
         command.getBeginBuilder().setFence(grant.fence());
         return link.insist(command).flatMap(reply -> {
             StoredJob after = reply.job();
+            // The fencing token shows whether the claim holds, since the group refuses a second copy of a claim.
             if (after == null || after.getOpen().getFence() != grant.fence()) {
                 return Mono.just(reply);
             }
@@ -185,7 +211,10 @@ final class JobRun {
                 .doOnNext(reply -> isRecorded = !reply.stillLacks(finish));
     }
 
-    /** The work has ended, and the try is over. The group needs no word to find a run broken off. */
+    /**
+     * Hands an outcome that the group lacks to {@link LateOutcomes}, after the work has ended. A broken-off run needs
+     * no command, because the group closes a run as broken off when its lock is released.
+     */
     private Mono<Void> keepUnrecordedOutcome() {
         Begun run = begun;
         if (run == null || isRecorded) {
@@ -198,7 +227,10 @@ final class JobRun {
         return finish == null || finish.getOutcome() == RunOutcome.RUN_BROKEN_OFF ? Mono.empty() : link.keep(finish);
     }
 
-    /** The turn is code of the application, which must not keep the lock from being released. */
+    /**
+     * Asks the turn how cancelled work has ended. The turn is code of the application, and its exceptions must not
+     * prevent the release of the lock.
+     */
     private @Nullable Throwable errorAfterCancel() {
         try {
             return turn.errorAfterCancel().orElse(null);
@@ -219,14 +251,14 @@ final class JobRun {
         }
     }
 
-    /** What work signals after its cancel may be the effect of that cancel, such as an interrupt. */
+    /** Ignores the signals of cancelled work, because they may be an effect of the cancel, such as an interrupt. */
     private void endedByItself(Begun run, @Nullable Throwable error) {
         if (!isCancelled) {
             ended(run, error);
         }
     }
 
-    /** Has no effect once the run has timed out. */
+    /** Sets the outcome, and reports a success or a failure. Has no effect once the run has timed out. */
     private void ended(Begun work, @Nullable Throwable error) {
         JobFinish.Builder finish = JobFinish.newBuilder().setFence(work.run.getFence());
         if (error instanceof CancellationException) {

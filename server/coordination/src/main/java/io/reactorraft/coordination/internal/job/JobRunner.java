@@ -22,21 +22,30 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * One job on this instance. It does one thing at a time: it asks the group, sleeps, or runs the job. All that it knows of the job comes from
- * the group's last answer, and the group refuses what was decided from an outdated one. So ownership only saves work, and two owners do no
- * harm. On the {@link JobThread}.
+ * The control loop of one job on this instance. It has one activity at a time: it sends a command to the group, sleeps,
+ * or waits for a {@link JobRun}. After each activity, an owner asks its {@link JobPlan} what to do next. On the other
+ * instances, the runner only creates the job and keeps it from expiring.
+ *
+ * <p>The runner decides from the group's last reply, and the group refuses a command that rests on an outdated reply.
+ * So ownership only saves work, and two owners at once do no harm. {@link Jobs} creates the runner, which is used only
+ * on the {@link JobThread}.
  */
 final class JobRunner {
-    /** How often an owner asks for the log's time while it sleeps. */
-    private static final Duration OWNER_LOOKS = Duration.ofHours(1);
+    /** How often a sleeping owner reads the job and the log's time again. */
+    private static final Duration OWNER_POLL_INTERVAL = Duration.ofHours(1);
 
-    /** How often other instances say that they have the job. Far below {@code JobMemory.EXPIRY}. */
-    private static final Duration OTHERS_LOOK = Duration.ofHours(12);
+    /**
+     * How often the other instances report that they still have the job. This is far below {@code JobMemory.EXPIRY}.
+     */
+    private static final Duration STANDBY_POLL_INTERVAL = Duration.ofHours(12);
 
-    /** Between tries while the group has no memory yet, or rejects the job. */
+    /** The pause between attempts while the group rejects the job, or lacks the memory or version 3 of the rules. */
     private static final Duration LONG_DELAY = Duration.ofSeconds(2);
 
-    /** The log's time stands still for seconds if a new leader's clock is behind, and refuses a firing that seems due. */
+    /**
+     * The pause after a refused command, which prevents a busy loop. If a new leader's clock is behind, the log's time
+     * stands still for seconds, and the group refuses a firing that seems due here.
+     */
     private static final Duration REFUSAL_DELAY = Duration.ofMillis(50);
 
     private static final int RULES_REQUESTS_UNTIL_WARNING = 3;
@@ -51,30 +60,53 @@ final class JobRunner {
     private final Listener listener;
     private final Disposable.Swap activity = Disposables.swap();
     private final Disposable.Swap following = Disposables.swap();
-    private @Nullable Reply last; // null: ask the group before anything else
-    private @Nullable Long heardRevision; // since the last step
-    private boolean hasTakenOver; // since the last step
+
+    /** The group's last reply, or null if the job must be read before the next decision. */
+    private @Nullable Reply last;
+
+    /** The revision that {@link JobChanges} has reported since the last step, if any. */
+    private @Nullable Long notifiedRevision;
+
+    /** Whether this instance has become the owner since the last step, so that its last reply may be hours old. */
+    private boolean hasTakenOver;
+
     private @Nullable JobRun run;
+
+    /** The number of the present activity. Callbacks of earlier activities are ignored. */
     private long activities;
-    private boolean sleeps = true;
+
+    /** Whether neither a command nor a run is under way, so that an event may start the next step at once. */
+    private boolean isSleeping = true;
+
+    /** Whether this instance both has the job's leadership and is ready. */
     private boolean owns;
+
+    /** Whether {@link JobBalancer} is about to move the leadership, so that no firing may be claimed. */
     private boolean isHeldBack;
-    private boolean stops;
-    private boolean isChosen;
+
+    private boolean isStopping;
+    private boolean hasLeadership;
     private boolean isReady;
+
+    /** Whether the job stood still at the last decision. Each standstill is logged once. */
     private boolean stoodStill;
+
     private int rulesRequests;
+
+    /** A stopwatch that started at the last request for version 3 of the rules, or null before the first request. */
     private @Nullable JobClock sinceRulesRequest;
+
+    /** Whether a failure was logged since the group last returned the job. */
     private boolean hasWarned;
 
-    /** Is called on the job's thread. */
+    /** The runner's callbacks to {@link Jobs}, which are called on the {@link JobThread}. */
     interface Listener {
         JobRun newRun();
 
         /** A run has ended, and the next has not begun. */
         void betweenRuns();
 
-        /** The job has ended on this instance; null: in order. */
+        /** Reports that the job has ended on this instance. The error is null after an orderly end. */
         void ended(@Nullable Throwable error);
     }
 
@@ -91,13 +123,13 @@ final class JobRunner {
         wake();
     }
 
-    /** Whether this instance has the job's leadership. */
+    /** Sets whether this instance has the job's leadership. */
     void own(boolean now) {
-        isChosen = now;
+        hasLeadership = now;
         updateOwnership();
     }
 
-    /** Whether this instance can run the job. */
+    /** Sets whether this instance can run the job. */
     void ready(boolean now) {
         isReady = now;
         updateOwnership();
@@ -108,62 +140,65 @@ final class JobRunner {
     }
 
     private void updateOwnership() {
-        boolean now = isChosen && isReady;
+        boolean now = hasLeadership && isReady;
         if (owns == now || activity.isDisposed()) {
             return;
         }
         owns = now;
         LOG.info(now ? "This instance owns the job '{}'" : "This instance no longer owns the job '{}'", link.id());
-        following.update(now ? link.follow(this::hear) : null);
+        following.update(now ? link.follow(this::onRevision) : null);
         hasTakenOver = now;
         interrupt();
     }
 
-    private void hear(long revision) {
-        heardRevision = revision;
+    private void onRevision(long revision) {
+        notifiedRevision = revision;
         StoredJob known = last == null ? null : last.job();
         if (known == null || known.getRevision() != revision) {
             wake();
         }
     }
 
-    /** Whether no run is under way, and none is being claimed. */
+    /** Returns whether no run is under way, and no firing is being claimed. */
     boolean isBetweenRuns() {
         return run == null || !run.isDecided();
     }
 
-    /** While the job is held back, it claims nothing. */
+    /** Sets whether the job is held back. A job that is held back claims nothing. */
     void holdBack(boolean now) {
         isHeldBack = now;
         interrupt();
     }
 
-    /** Ends once the open run is recorded. */
+    /** Ends the job on this instance once the outcome of its open run is recorded. */
     void stop() {
-        stops = true;
+        isStopping = true;
         interrupt();
     }
 
-    /** Ends at once, and cancels an open run. */
+    /** Ends the job on this instance at once, and cancels an open run. */
     void dispose() {
         activity.dispose();
         following.dispose();
     }
 
-    /** Gives up a wait for the lock or the turn, and at a stop also a question. */
+    /**
+     * Decides again after a change. Abandons an attempt that has claimed nothing yet, and at a stop also a pending
+     * command. A claimed run goes on.
+     */
     private void interrupt() {
-        if (run == null ? stops : run.abandon()) {
+        if (run == null ? isStopping : run.abandon()) {
             activity.update(null);
             activities++;
             run = null;
             last = null;
-            sleeps = true;
+            isSleeping = true;
         }
         wake();
     }
 
     private void wake() {
-        if (sleeps) {
+        if (isSleeping) {
             step();
         }
     }
@@ -172,7 +207,7 @@ final class JobRunner {
         if (activity.isDisposed()) {
             return;
         }
-        if (stops) {
+        if (isStopping) {
             listener.ended(null);
             return;
         }
@@ -187,13 +222,13 @@ final class JobRunner {
         Reply reply = last;
         StoredJob known = reply == null ? null : reply.job();
         boolean isOutdated =
-                hasTakenOver || (heardRevision != null && heardRevision != (known == null ? 0 : known.getRevision()));
+                hasTakenOver || (notifiedRevision != null && notifiedRevision != (known == null ? 0 : known.getRevision()));
         hasTakenOver = false;
-        heardRevision = null;
+        notifiedRevision = null;
         if (reply == null || isOutdated) {
             ask(link.send(JobCommand.newBuilder().setLook(JobLook.newBuilder().setOwns(owns))), this::learn);
         } else if (known == null) {
-            ask(link.send(past.create(plan, reply)), created -> forget());
+            ask(link.send(past.create(plan, reply)), created -> dropLastReply());
         } else {
             decide(known, reply);
         }
@@ -204,10 +239,11 @@ final class JobRunner {
         if (leftOut != null) {
             ask(link.send(leftOut), this::learn);
         } else if (!owns || isHeldBack) {
-            sleep(OTHERS_LOOK, true);
+            sleep(STANDBY_POLL_INTERVAL, true);
         } else if (known.hasOpen()) {
             awaitOpenRun(known, reply.clock());
         } else if (JobRules.isUnreported(known.getLast()) && link.mayGetLateOutcome(known.getLast())) {
+            // The run may have finished after all. A later claim would keep its outcome from counting.
             sleep(JobLink.RETRY_DELAY, false);
         } else {
             act(known, reply);
@@ -221,15 +257,16 @@ final class JobRunner {
         JobPlan.Moment moment = moments.get();
         report(known, clock.logMillis());
         boolean lacksRules = !reply.hasRulesV3() && plan.needsThirdRules(known, moment.now());
+        // A job with retries asks once in advance, before any run has failed.
         if (lacksRules || (!reply.hasRulesV3() && plan.hasRetries() && sinceRulesRequest == null)) {
             wantThirdRules(clock);
         }
         JobCommand.Builder command = plan.next(known, moment);
         if (command == null) {
             long millis = plan.wakeTime(known, moment) - moment.now();
-            long untilLook =
-                    (lacksRules ? LONG_DELAY : OWNER_LOOKS).toMillis() - (clock.logMillis() - clock.toldMillis());
-            sleep(Duration.ofMillis(Math.min(millis, untilLook)), untilLook < millis);
+            long untilPoll =
+                    (lacksRules ? LONG_DELAY : OWNER_POLL_INTERVAL).toMillis() - (clock.logMillis() - clock.toldMillis());
+            sleep(Duration.ofMillis(Math.min(millis, untilPoll)), untilPoll < millis);
         } else if (command.hasBegin()) {
             tryToRun(next -> next.start(known, () -> plan.next(known, moments.get())));
         } else {
@@ -246,6 +283,7 @@ final class JobRunner {
         }
     }
 
+    /** Reports a run with an unknown outcome, and a calendar that stands still. */
     private void report(StoredJob known, long now) {
         if (past.reportsUnknownRun(known, now)) {
             events.unknown(known.getLast());
@@ -279,7 +317,7 @@ final class JobRunner {
         }
     }
 
-    /** The lock is granted once the run has ended. */
+    /** Waits for the end of a run that is still open, such as that of the previous owner, and reports the wait. */
     private void awaitOpenRun(StoredJob known, JobClock clock) {
         long from = clock.logMillis();
         tryToRun(next -> next.awaitOpenRun()
@@ -303,14 +341,17 @@ final class JobRunner {
         }
     }
 
-    private void forget() {
+    private void dropLastReply() {
         last = null;
     }
 
-    /** Goes on with the next step when the question has ended, whichever way. */
+    /**
+     * Starts a command or a run as the next activity, and takes the next step when it has ended in any way. A kept
+     * outcome of this job is sent first, because it would not count after a later claim.
+     */
     private void ask(Mono<Reply> question, Consumer<Reply> answered) {
         long number = ++activities;
-        sleeps = false;
+        isSleeping = false;
         activity.update(link.lateOutcomeSent()
                 .then(question)
                 .singleOptional()
@@ -332,12 +373,12 @@ final class JobRunner {
         if (reply != null) {
             answered.accept(reply);
         }
-        if (reply != null && !reply.isDone() && !stops) {
+        if (reply != null && !reply.isDone() && !isStopping) {
             sleep(REFUSAL_DELAY, false);
             endRun();
             return;
         }
-        sleeps = true;
+        isSleeping = true;
         endRun();
         wake();
     }
@@ -353,11 +394,11 @@ final class JobRunner {
         if (number != activities) {
             return;
         }
-        boolean isPassing = error instanceof RaftException && !(error instanceof RaftException.Rejected);
-        if (!isPassing) {
+        boolean isTransient = error instanceof RaftException && !(error instanceof RaftException.Rejected);
+        if (!isTransient) {
             warn(Objects.requireNonNullElse(error.getMessage(), error.toString()));
         }
-        retryAfter(isPassing ? JobLink.RETRY_DELAY : LONG_DELAY);
+        retryAfter(isTransient ? JobLink.RETRY_DELAY : LONG_DELAY);
     }
 
     private void warn(String why) {
@@ -371,19 +412,23 @@ final class JobRunner {
         last = null;
         sleep(delay, true);
         endRun();
-        if (stops) {
+        if (isStopping) {
             wake();
         }
     }
 
-    /** @param looks whether the group is asked afterwards */
-    private void sleep(Duration time, boolean looks) {
+    /**
+     * Takes the next step after the given time, unless an event wakes the runner earlier.
+     *
+     * @param pollsAfterwards whether that step begins by reading the job again
+     */
+    private void sleep(Duration time, boolean pollsAfterwards) {
         long number = ++activities;
-        sleeps = true;
+        isSleeping = true;
         activity.update(thread.after(time, () -> {
             if (number == activities) {
-                if (looks) {
-                    forget();
+                if (pollsAfterwards) {
+                    dropLastReply();
                 }
                 step();
             }

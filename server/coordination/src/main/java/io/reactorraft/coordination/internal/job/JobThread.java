@@ -8,7 +8,11 @@ import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Where the jobs of one process decide, one task after another. Schedules are code of the application, so this is not the owner's thread.
+ * The serial queue on which all jobs of one process make their decisions, so that {@link JobRunner},
+ * {@link JobBalancer} and {@link JobChanges} need no locks. It is one worker of Reactor's parallel scheduler.
+ *
+ * <p>Decisions call schedules, which are code of the application. So they must not run on the session's thread, where
+ * they could delay heartbeats. Any thread may submit tasks.
  */
 final class JobThread {
     private final Scheduler.Worker worker;
@@ -23,7 +27,10 @@ final class JobThread {
         worker.schedule(task);
     }
 
-    /** A worker searches the list of all its tasks when one ends. So the timers of thousands of jobs must not wait there. */
+    /**
+     * Runs the task on this queue after a delay. The timer waits on another scheduler, because a worker searches the
+     * list of all its tasks whenever a task ends, which is slow with the timers of thousands of jobs.
+     */
     Disposable after(Duration delay, Runnable task) {
         Disposable.Swap timer = Disposables.swap();
         Runnable unlessDisposed = () -> {

@@ -20,9 +20,13 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
-/** The jobs of this process. It ties each {@link JobRunner} to its subscriber and its ownership. Thread-safe. */
+/**
+ * The entry point of this package, which implements {@code Coordination.schedule}. For each subscription it creates a
+ * {@link JobRunner}, feeds the runner the job's signals of ownership, readiness and stop, and passes the job's events
+ * to the subscriber. It also holds the parts that all jobs of this process share. Thread-safe.
+ */
 public final class Jobs {
-    /** Events that wait for a subscriber without demand. */
+    /** How many events wait for a slow subscriber. The oldest are then dropped, so that no run is held up. */
     static final int MAX_EVENTS = 256;
 
     private final Backend backend;
@@ -34,7 +38,9 @@ public final class Jobs {
     private final JobChanges changes;
     private final Mono<Void> ended;
     private final LateOutcomes lateOutcomes;
-    private final Set<String> ids = new HashSet<>(); // on the job's thread
+
+    /** The ids of the scheduled jobs, by which a duplicate is refused. Used only on the {@link JobThread}. */
+    private final Set<String> ids = new HashSet<>();
 
     public Jobs(Backend backend, LockOwner owner, Leaderships leaderships, Workers workers) {
         this.backend = backend;
@@ -57,7 +63,7 @@ public final class Jobs {
         return lateOutcomes.allSent();
     }
 
-    /** As {@code Coordination.schedule}. */
+    /** Schedules the job on this instance for as long as the result is subscribed to. */
     public Flux<JobEvent> schedule(JobSpec job, Function<? super Firing, ? extends Publisher<?>> work) {
         return Flux.<JobEvent>create(sink -> {
                     Scheduled scheduled = new Scheduled(job, work, sink);
@@ -69,7 +75,7 @@ public final class Jobs {
                 .publishOn(workers.signals(), 1);
     }
 
-    /** One subscription. On the job's thread. */
+    /** One subscription to a job. Used only on the {@link JobThread}, unless a method says otherwise. */
     private final class Scheduled implements JobRunner.Listener {
         private final JobSpec job;
         private final FluxSink<JobEvent> sink;
@@ -77,7 +83,7 @@ public final class Jobs {
         private final Disposable.Composite signals = Disposables.composite();
         private final Supplier<JobRun> runs;
         private boolean isStarted;
-        private boolean stands;
+        private boolean campaigns;
 
         Scheduled(JobSpec job, Function<? super Firing, ? extends Publisher<?>> work, FluxSink<JobEvent> sink) {
             this.job = job;
@@ -110,18 +116,19 @@ public final class Jobs {
 
         private void ready(boolean now) {
             runner.ready(now);
-            updateStanding();
+            updateCampaign();
         }
 
-        private void updateStanding() {
+        /** Campaigns for the job's leadership while the job is ready. An open run delays the withdrawal. */
+        private void updateCampaign() {
             if (!isStarted || job.owns() != null) {
                 return;
             }
-            if (runner.isReady() && !stands) {
-                stands = true;
+            if (runner.isReady() && !campaigns) {
+                campaigns = true;
                 balancer.add(job.leadership(), runner);
-            } else if (!runner.isReady() && stands && runner.isBetweenRuns()) {
-                stands = false;
+            } else if (!runner.isReady() && campaigns && runner.isBetweenRuns()) {
+                campaigns = false;
                 runner.own(false);
                 balancer.remove(job.leadership(), runner);
             }
@@ -132,12 +139,12 @@ public final class Jobs {
             return runs.get();
         }
 
-        /** On any thread. */
+        /** Ends the job after its open run. Any thread may call this. */
         private void stop() {
             thread.execute(runner::stop);
         }
 
-        /** On any thread. */
+        /** Ends the job at once with an error. Any thread may call this. */
         private void fail(Throwable error) {
             thread.execute(() -> ended(error));
         }
@@ -154,7 +161,7 @@ public final class Jobs {
 
         @Override
         public void betweenRuns() {
-            updateStanding();
+            updateCampaign();
             balancer.spread();
         }
 

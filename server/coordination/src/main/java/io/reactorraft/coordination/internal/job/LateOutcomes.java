@@ -18,20 +18,30 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The outcomes that this process could not record while their runs held the lock. An outcome outlasts the session, the membership and the
- * subscription to its job, and is sent until a group answers. Thread-safe.
+ * Keeps and resends the outcomes that this process could not record while their runs held the job's lock, as during an
+ * outage. The group closes such a run as broken off. Without the late outcome, a failed run would never be retried, and
+ * a finished run might be repeated.
+ *
+ * <p>{@link JobRun} hands the outcomes over. An outcome outlasts the session, the membership and the subscription to
+ * its job, and is sent until a group replies. Thread-safe.
  */
 final class LateOutcomes {
-    /** Jobs for which an outcome is kept, one for each. Beyond that, the oldest outcome is given up. */
+    /** How many outcomes are kept, at most one for each job. Beyond this limit, the oldest outcome is given up. */
     static final int MAX_KEPT = Limits.MAX_JOBS;
 
-    /** How often a group may refuse an outcome for lack of version 4. That takes two minutes, in which a dead member is removed. */
+    /**
+     * How often a group may refuse an outcome because it lacks version 4 of the rules. These attempts take two minutes,
+     * in which a dead member that holds the version back is removed.
+     */
     static final int MAX_REFUSALS = 30;
 
-    /** The job waits for so many refusals, which take 3 s. If the version has not risen by then, a member is old or away. */
+    /**
+     * After this many refusals, which take 3 s, the job goes on without waiting for its outcome. If the version has not
+     * risen by then, a member runs an old release or does not answer.
+     */
     static final int REFUSALS_OF_A_WAITING_JOB = 6;
 
-    /** After a trouble that has cost this process its session, other processes get so long to come back with their outcomes. */
+    /** How long this process waits for the outcomes of other processes, once it is back from a lost session. */
     static final Duration HEAD_START = Duration.ofSeconds(3);
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -44,7 +54,11 @@ final class LateOutcomes {
     private final int maxKept;
     private final Map<String, Kept> byJob = new LinkedHashMap<>(); // the oldest first
 
-    /** @param sent completes when the job need not wait any longer */
+    /**
+     * An outcome that is being sent.
+     *
+     * @param sent completes when the job need not wait any longer
+     */
     private record Kept(String job, Disposable.Swap tries, Sinks.Empty<Void> sent) {
         void giveUp() {
             tries.dispose();
@@ -52,7 +66,11 @@ final class LateOutcomes {
         }
     }
 
-    /** @param ended completes when the node or the client has ended */
+    /**
+     * Creates an empty collection of outcomes.
+     *
+     * @param ended completes when the node or the client has ended, which ends all attempts
+     */
     LateOutcomes(LockOwner owner, Workers workers, Mono<Void> ended, int maxKept) {
         this.owner = owner;
         this.workers = workers;
@@ -61,10 +79,10 @@ final class LateOutcomes {
     }
 
     /**
-     * Begins to send the outcome at once.
+     * Keeps the outcome, and begins to send it at once.
      *
-     * @param send sends the outcome at each subscription, until the group answers
-     * @return as {@link #sent}
+     * @param send sends the outcome at each subscription, until the group replies
+     * @return completes once the job may go on: see {@link #sent}
      */
     Mono<Void> keep(String job, JobFinish finish, Mono<JobLink.Reply> send) {
         Kept kept = new Kept(job, Disposables.swap(), Sinks.empty());
@@ -105,7 +123,7 @@ final class LateOutcomes {
         LOG.warn("The last run of the job '{}' has ended, and the group does not get its outcome: {}", job, why);
     }
 
-    /** Answers the outcome that has made room. */
+    /** Adds an outcome, and returns the outcome that it has displaced, if any. */
     private synchronized @Nullable Kept add(Kept kept) {
         Kept displaced = byJob.remove(kept.job);
         if (byJob.size() >= maxKept) {
@@ -122,13 +140,16 @@ final class LateOutcomes {
         kept.sent.tryEmitEmpty();
     }
 
-    /** Completes once the job may go on. If it went on before, it would claim a later run, and the outcome would not count. */
+    /**
+     * Completes once the job may go on. If the job went on earlier, it could claim a later run, and the kept outcome
+     * would not count.
+     */
     synchronized Mono<Void> sent(String job) {
         Kept kept = byJob.get(job);
         return kept == null ? Mono.empty() : kept.sent.asMono();
     }
 
-    /** The same for all outcomes that are kept at the subscription. */
+    /** Completes once all jobs may go on that have a kept outcome at the time of the subscription. */
     Mono<Void> allSent() {
         return Mono.defer(() -> Mono.when(all()));
     }
@@ -137,7 +158,10 @@ final class LateOutcomes {
         return byJob.values().stream().map(kept -> kept.sent.asMono()).toList();
     }
 
-    /** An outage or a new group costs all processes their sessions, and they come back a moment apart. */
+    /**
+     * Returns whether other processes may be about to send outcomes. An outage or a new group ends the sessions of all
+     * processes, and the processes come back a moment apart.
+     */
     boolean mayComeFromOthers() {
         return owner.isBackForLessThan(HEAD_START);
     }

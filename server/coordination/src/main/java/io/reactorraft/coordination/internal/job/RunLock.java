@@ -15,16 +15,22 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The lock that the runs of one job hold. Work that cannot be cancelled may outlast its session. Such work takes the lock again, so that
- * further firings wait for it and an operator can free it.
+ * Requests the lock that each run of a job holds, and decides when a {@link JobRun} may let go of that lock.
+ *
+ * <p>Work that cannot be cancelled, such as a blocking method, may outlast its session and so lose the lock. This class
+ * then takes the lock again, so that further firings wait for the work, and so that an operator can free a run that
+ * hangs. Thread-safe.
  */
 record RunLock(String job, LockOwner owner, Workers workers) {
     private static final Logger LOG = LoggerFactory.getLogger(RunLock.class);
 
-    /** Work that can be cancelled has ended by then. */
+    /** The wait before a lost lock is taken again. Work that can be cancelled has ended by then. */
     private static final Duration CANCEL_TIME = Duration.ofSeconds(1);
 
-    /** The release closes the run, so an outcome that is on its way gets this lead. In time, the outcome needs no version 4 of the rules. */
+    /**
+     * How long the release of the lock waits for an outcome that is being sent. The release closes the run, and an
+     * outcome that arrives afterwards needs version 4 of the rules.
+     */
     private static final Duration OUTCOME_LEAD = Duration.ofMillis(200);
 
     LockRequest ask() {
@@ -32,10 +38,11 @@ record RunLock(String job, LockOwner owner, Workers workers) {
     }
 
     /**
-     * Completes once the work has ended, or an operator has freed its lock and the session's time is over.
+     * Completes when the lock may be released: the work has ended, or an operator has freed the lock and the session's
+     * time is over.
      *
-     * @param sendOutcome is called when the work has ended. A lock that was lost is taken again until the result completes, so that no
-     *     other owner claims a run before the outcome has come
+     * @param sendOutcome is called when the work has ended. A lost lock is taken again until the returned {@code Mono}
+     *     completes, so that no other owner claims a run before the outcome has arrived
      */
     Mono<Void> over(LockedWork<?> work, Supplier<Mono<Void>> sendOutcome) {
         Sinks.Empty<Void> over = Sinks.empty();
@@ -52,6 +59,7 @@ record RunLock(String job, LockOwner owner, Workers workers) {
         return claim.lost().thenReturn(claim);
     }
 
+    /** Takes the lock again after each loss. Completes only if an operator has freed this very lock. */
     private Mono<Void> freed(LockRequest lost) {
         Mono<Void> lockAgain = Mono.delay(CANCEL_TIME, workers.owner())
                 .then(Mono.using(this::ask, RunLock::lost, owner::release))

@@ -22,38 +22,56 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * What the group remembers of its jobs; empty under {@link Rules#FIRST}. {@link JobRules} says how a single job changes. On the apply
- * thread.
+ * The replicated state of all jobs: for each job its next firing, its open run, its last run and its counts. The owners
+ * of jobs propose commands, and this class accepts or refuses them alike on every replica. So a firing is claimed at
+ * most once, even if two instances both believe that they own the job. {@link JobRules} says how a single job changes.
+ * The memory is empty under {@link Rules#FIRST}, and is used only on the apply thread.
  *
- * <p>A run is tied to a lock, so that the rules of sessions serve it: the run is broken off if the lock is released, or its session ends,
- * before the outcome has come. Since {@link Rules#FOURTH}, the outcome may still come afterwards.
+ * <p>Each run holds a lock, so the expiry of sessions also ends the runs of dead owners. A run is broken off if its
+ * lock is released, or its session ends, before its outcome has arrived. From {@link Rules#FOURTH} on, the outcome may
+ * still arrive afterwards.
  */
 public final class JobMemory {
-    /** By how much clocks may differ. After a new beginning, the lost entries may have claimed firings so far ahead. */
+    /**
+     * The permitted difference between clocks. When the memory begins anew, lost entries may have claimed firings that
+     * lie this far in the future.
+     */
     public static final long CLOCK_ERROR_MILLIS = 10_000;
 
-    /** A job expires once no instance has had it for so long. */
+    /** A job expires once no instance has had the job for this long. */
     public static final Duration EXPIRY = Duration.ofDays(7);
 
-    /** Only the heartbeat of a session so old lets jobs expire. So the instances of a group that was stopped for weeks can come back. */
+    /**
+     * Jobs expire only at the heartbeat of a session that has sent this many heartbeats. So after a group was stopped
+     * for weeks, its instances have time to come back and report their jobs.
+     */
     public static final int BEATS_BEFORE_EXPIRY = 100;
 
-    /** If the log's time was further ahead, a job begins anew. Else it waits until the time has passed its claims again. */
+    /**
+     * If the log's time is set back by more than this, the affected jobs start afresh. After a smaller setback, the
+     * jobs keep their claims.
+     */
     public static final Duration MAX_SETBACK = Duration.ofDays(1);
 
     private final Host host;
     private final FreedLocks freed = new FreedLocks();
     private final WantedRules wanted = new WantedRules();
     private final NavigableMap<String, StoredJob> jobs = new TreeMap<>();
-    private final Map<Long, String> openRuns = new HashMap<>(); // by fence
+
+    /** The ids of the jobs with an open run, by the fencing token of the run's lock. */
+    private final Map<Long, String> openRuns = new HashMap<>();
+
+    /**
+     * A lower bound of the times at which the jobs were last seen. It only saves scans, so replicas may differ in it.
+     */
     private long earliestSeen =
-            Long.MAX_VALUE; // no job was seen earlier; only saves work, so replicas may differ in it
+            Long.MAX_VALUE;
     private long since;
     private boolean beginsAnew;
 
-    /** What the jobs need of the state that they are part of. */
+    /** The jobs' view of the coordination's state, of which they are a part. */
     interface Host {
-        /** The time of the entry that is applied. */
+        /** Returns the time of the entry that is being applied. */
         long millis();
 
         long nextNumber();
@@ -62,7 +80,7 @@ public final class JobMemory {
 
         boolean hasLeader(String leadership);
 
-        /** A job has changed, and its owner may not know. */
+        /** Notifies the owner of a change that the owner may not have made itself. */
         void jobChanged(String id);
     }
 
@@ -70,7 +88,10 @@ public final class JobMemory {
         this.host = host;
     }
 
-    /** The lock that a run holds. The id comes first, so that a client's namespace fits both. */
+    /**
+     * Returns the name of the lock that a run holds. The name begins with the job's id, so the lock lies in the same
+     * namespace as the job.
+     */
     public static String lockOf(String job) {
         return Rules.lockOfRun(job);
     }
@@ -79,26 +100,33 @@ public final class JobMemory {
         return freed;
     }
 
-    /** By id. */
+    /** Returns all jobs by their ids. The map is not a copy. */
     public NavigableMap<String, StoredJob> all() {
         return jobs;
     }
 
-    /** Firings before this time are unknown, also for a job that the group does not know; 0: the group never began anew. */
+    /**
+     * Returns the time before which firings are unknown, also for jobs that are created later. Returns 0 if the memory
+     * has never begun anew.
+     */
     long since() {
         return since;
     }
 
-    /** Whether the next entry sets {@link #since}. */
+    /** Returns whether the next entry sets {@link #since}. */
     boolean beginsAnew() {
         return beginsAnew;
     }
 
-    /** As {@link io.reactorraft.StateMachine#wantedVersion}. On any thread. */
+    /** Returns the version of the rules that the jobs have asked for. Any thread may call this. */
     int wantedVersion() {
         return wanted.version();
     }
 
+    /**
+     * Applies a command. The result has the job and the log's time even after a refusal, so the sender can decide
+     * again.
+     */
     Result apply(JobCommand command, Rules rules) {
         String id = command.getId();
         if (id.isEmpty() && command.getRevision() == Rules.THIRD_VERSION) {
@@ -110,6 +138,7 @@ public final class JobMemory {
         requireText("the error of a run", command.getFinish().getError(), Limits.MAX_JOB_TEXT);
         StoredJob before = jobs.get(id);
         boolean hasRulesV3 = rules.include(Rules.THIRD);
+        // Before version 3, its commands must change nothing, since replicas of release 0.4 do not know them.
         boolean isKnown = hasRulesV3 || !JobRules.needsThirdRules(command);
         boolean done =
                 isKnown && (before == null ? command.hasDefine() && create(command) : change(before, command, rules));
@@ -154,6 +183,7 @@ public final class JobMemory {
 
     private boolean change(StoredJob before, JobCommand command, Rules rules) {
         if (command.hasLook()) {
+            // A poll keeps the revision, so that the polls of other instances do not outdate the owner's commands.
             StoredJob.Builder seen = before.toBuilder().setSeen(host.millis());
             restore((command.getLook().getOwns() ? seen.setOwner(command.getInstance()) : seen).build());
             return true;
@@ -161,7 +191,7 @@ public final class JobMemory {
         if (command.hasForget()) {
             return forget(before);
         }
-        if (command.hasPass() && isRepeated(before, command)) {
+        if (command.hasPass() && isDuplicatePass(before, command)) {
             return true;
         }
         StoredJob.Builder job = before.toBuilder();
@@ -169,8 +199,8 @@ public final class JobMemory {
             return finishLate(job, command.getFinish(), rules);
         }
         if (command.hasRunNow() || command.hasPause()) {
-            steer(job, command);
-            storeAndTell(job);
+            applyOperatorRequest(job, command);
+            storeAndNotify(job);
             return true;
         }
         boolean changed = command.hasFinish() ? finish(job, command.getFinish()) : claim(job, command);
@@ -183,6 +213,7 @@ public final class JobMemory {
         return changed;
     }
 
+    /** Removes a job, unless an open run or a holder of its leadership shows that an instance still has the job. */
     private boolean forget(StoredJob job) {
         if (job.hasOpen() || host.hasLeader(job.getId())) {
             return false;
@@ -192,8 +223,11 @@ public final class JobMemory {
         return true;
     }
 
-    /** The sender reports the firings once it knows that its own command has settled them. */
-    private static boolean isRepeated(StoredJob job, JobCommand command) {
+    /**
+     * Returns whether the sender's own pass was already applied. Such a duplicate must count as done, because the
+     * sender reports the firings only once it knows that its own command has settled them.
+     */
+    private static boolean isDuplicatePass(StoredJob job, JobCommand command) {
         JobPass pass = command.getPass();
         return job.getRevision() == command.getRevision() + 1
                 && job.getOwner().equals(command.getInstance())
@@ -202,7 +236,7 @@ public final class JobMemory {
                         : job.getSettled() == pass.getLast());
     }
 
-    private void steer(StoredJob.Builder job, JobCommand command) {
+    private void applyOperatorRequest(StoredJob.Builder job, JobCommand command) {
         if (command.hasPause()) {
             JobRules.pause(job, command.getPause(), host.millis());
         } else if (job.getRequested() == 0) {
@@ -210,7 +244,10 @@ public final class JobMemory {
         }
     }
 
-    /** What an owner decides from the revision that it knows. */
+    /**
+     * Applies an owner's decision, unless it rests on an outdated revision or a run is open. If this returns false, the
+     * caller discards the builder.
+     */
     private boolean claim(StoredJob.Builder job, JobCommand command) {
         if (job.getRevision() != command.getRevision() || job.hasOpen()) {
             return false;
@@ -247,24 +284,27 @@ public final class JobMemory {
         return true;
     }
 
-    /** The sender tries again until the version is in force. It may no longer own the job, so the owner is told. */
+    /**
+     * Applies an outcome whose run the group has already closed. The sender tries again until version 4 is in force.
+     * Another instance may own the job by then, so the owner is notified.
+     */
     private boolean finishLate(StoredJob.Builder job, JobFinish finish, Rules rules) {
         if (!rules.include(Rules.FOURTH)) {
             wanted.wantFourth(host.millis());
             return false;
         }
         JobRules.closeLate(job, finish, host.millis());
-        storeAndTell(job);
+        storeAndNotify(job);
         return true;
     }
 
-    /** A grant of any name is over. */
+    /** Breaks off the run that held this grant, if there is such a run. Called at the end of every grant. */
     void lockReleased(long fence) {
         String id = openRuns.isEmpty() ? null : openRuns.get(fence);
         if (id != null) {
             StoredJob.Builder job = Objects.requireNonNull(jobs.get(id)).toBuilder();
             JobRules.close(job, RunOutcome.RUN_BROKEN_OFF, "", host.millis());
-            storeAndTell(job);
+            storeAndNotify(job);
         }
     }
 
@@ -278,7 +318,10 @@ public final class JobMemory {
         }
     }
 
-    /** Claims may be lost. Only the next entry tells the time. */
+    /**
+     * Begins the memory anew because claims may have been lost, as after a restore. Open runs get an unknown outcome.
+     * The present time is known only at the next entry, so {@link #beforeEntry} does the rest.
+     */
     void beginAnew() {
         beginsAnew = true;
         for (StoredJob each : List.copyOf(jobs.values())) {
@@ -290,18 +333,21 @@ public final class JobMemory {
         }
     }
 
-    /** Comes before every command. */
+    /** Runs before every command. After a new beginning, it sets the time before which firings are unknown. */
     void beforeEntry() {
         wanted.passTime(host.millis());
         if (beginsAnew) {
             beginsAnew = false;
             since = Math.max(since, host.millis() + CLOCK_ERROR_MILLIS);
             List.copyOf(jobs.values())
-                    .forEach(job -> storeAndTell(job.toBuilder().setSince(Math.max(since, job.getSince()))));
+                    .forEach(job -> storeAndNotify(job.toBuilder().setSince(Math.max(since, job.getSince()))));
         }
     }
 
-    /** Firings that were claimed too early have run, and must not run again. But a clock that was years ahead must not end a job. */
+    /**
+     * Adapts the jobs after the log's time was set back. Firings that were claimed too early have run, and must not run
+     * again. But a clock that was years ahead must not stop a job for years: see {@link #MAX_SETBACK}.
+     */
     void timeSetBack(long now) {
         long limit = now + MAX_SETBACK.toMillis();
         since = since > limit ? now : since;
@@ -310,11 +356,12 @@ public final class JobMemory {
             if (Math.max(each.getSeen(), Math.max(each.getSince(), each.getResumed())) > limit) {
                 JobRules.restartAt(job, now);
             }
-            storeAndTell(job); // the new revision has the owner ask for the time
+            // The new revision makes the owner read the job again, and with it the log's time.
+            storeAndNotify(job);
         }
     }
 
-    private void storeAndTell(StoredJob.Builder job) {
+    private void storeAndNotify(StoredJob.Builder job) {
         store(job);
         host.jobChanged(job.getId());
     }
@@ -323,7 +370,7 @@ public final class JobMemory {
         restore(job.setRevision(job.getRevision() + 1).build());
     }
 
-    /** Puts a job in as it is. */
+    /** Stores a job as it is, without raising its revision. */
     public void restore(StoredJob job) {
         StoredJob before = jobs.put(job.getId(), job);
         if (before != null && before.hasOpen()) {

@@ -10,9 +10,10 @@ import java.util.Map;
 import reactor.core.publisher.Mono;
 
 /**
- * The jobs that a group remembers, by id.
+ * The status of all jobs that a group remembers, by id. The group lists its jobs in pages, which this class fetches and
+ * joins for the meters and for {@code JobPlacement}.
  *
- * @param isComplete false: servers of release 0.4 have listed only the first jobs
+ * @param isComplete false if jobs may be missing, for instance because servers of release 0.4 list only the first page
  */
 public record JobList(Map<String, JobStatus> byId, boolean isComplete) {
     public static Mono<JobList> of(CoordinationAdmin admin) {

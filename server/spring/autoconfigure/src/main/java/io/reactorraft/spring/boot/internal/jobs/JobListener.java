@@ -3,14 +3,19 @@ package io.reactorraft.spring.boot.internal.jobs;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobEvent;
 
-/** A bean that hears of the jobs that the group remembers. Must not block. */
+/**
+ * Receives the starts, ends and events of this instance's remembered jobs from {@link RunningJobs}. {@code JobMeters}
+ * implements this interface, so that this package needs no Micrometer. The methods are called on various threads, and
+ * must not block.
+ */
 public interface JobListener {
 
-    /** This instance has the job from now on, whether it owns the job or not. */
+    /** Reports that this instance has the job from now on, whether or not it owns the job. */
     void started(Job job);
 
-    /** This instance no longer has the job. Not called for a job whose successor of the same id has started. */
+    /** Reports that the job has ended on this instance. Not called if a successor with the same id has started. */
     void ended(Job job);
 
+    /** Reports what became of a firing. */
     void happened(JobEvent event);
 }

@@ -7,23 +7,37 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** Whether the group remembers jobs yet. It does not during the rollout that brings the memory, and never ceases to. Thread-safe. */
+/**
+ * Finds out whether the group remembers jobs yet. During the rollout that introduces the memory, the group does not,
+ * and {@link RememberedJobs} runs the jobs by plain timers. This class says when those timers must give way to claims.
+ * Once the memory has begun it stays, so a positive answer is cached. Thread-safe.
+ */
 final class JobMemoryProbe {
     private static final Logger LOG = LoggerFactory.getLogger(JobMemoryProbe.class);
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
     private final Mono<Boolean> question;
     private final Sinks.Empty<Void> begun = Sinks.empty();
+
+    /** Whether the polling has started. All jobs share one poll. */
     private final AtomicBoolean isWatched = new AtomicBoolean();
+
+    /** Whether the warning about the missing memory was logged. */
     private final AtomicBoolean wasMissing = new AtomicBoolean();
+
     private volatile boolean hasBegun;
 
-    /** @param question must never give a stale false */
+    /**
+     * Creates a probe that asks nothing yet.
+     *
+     * @param question asks the group whether it remembers jobs. It must never emit a stale false, or a timer could run
+     *     a firing that is also claimed
+     */
     JobMemoryProbe(Mono<Boolean> question) {
         this.question = question;
     }
 
-    /** Completes once the group remembers jobs. Asks again and again, until {@code end}. */
+    /** Completes once the group remembers jobs. Polls until then, or until the first caller's {@code end} completes. */
     Mono<Void> begun(Mono<Void> end) {
         if (isWatched.compareAndSet(false, true)) {
             ask().filter(remembers -> remembers)
@@ -34,7 +48,10 @@ final class JobMemoryProbe {
         return begun.asMono();
     }
 
-    /** Whether the group has just said that it remembers no jobs. Without an answer, another instance may claim the firing. Blocks. */
+    /**
+     * Asks the group, and returns whether it remembers no jobs. Returns false if the group does not answer, since
+     * another instance may then claim the firing. Blocks the calling thread.
+     */
     boolean isMissing() {
         boolean isMissing = !hasBegun && !ask().blockOptional().orElse(true);
         if (isMissing && wasMissing.compareAndSet(false, true)) {
@@ -45,7 +62,7 @@ final class JobMemoryProbe {
         return isMissing;
     }
 
-    /** Empty: no answer. */
+    /** Asks once, and completes empty if the group does not answer. */
     private Mono<Boolean> ask() {
         return question.doOnNext(this::answered)
                 .doOnError(failed -> LOG.debug("The group does not say whether it remembers jobs", failed))

@@ -6,10 +6,12 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The scheduled methods with {@link io.reactorraft.spring.LeaderOnly}. {@code OnJobMemory} reads the property before there are beans.
+ * The properties of scheduled {@link io.reactorraft.spring.LeaderOnly} methods, and of the jobs of {@code RaftJobs}. An
+ * invalid value fails the start. The condition {@code OnJobMemory} reads the property {@code memory} by itself, because
+ * conditions are evaluated before this bean exists.
  *
- * @param memory Whether the group remembers scheduled @LeaderOnly methods, so that each firing runs once. Default: true, but false with
- *     fixed members.
+ * @param memory Whether the group remembers scheduled @LeaderOnly methods, so that each firing runs once. Default:
+ *     true, but false with fixed members.
  * @param readyTimeout How long jobs wait for the application to become ready. 0s: they do not wait for its runners.
  * @param threads Threads for the jobs of RaftJobs, on each instance.
  * @param maxMetered How many jobs have meters of their own. Further jobs share one set.

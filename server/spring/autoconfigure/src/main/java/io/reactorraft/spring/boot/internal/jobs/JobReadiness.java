@@ -12,7 +12,11 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** Tells jobs when the application is ready for the first time, which is after its runners. Thread-safe. */
+/**
+ * Signals when the application is ready for the first time, which is after its {@code ApplicationRunner} and
+ * {@code CommandLineRunner} beans have run. Jobs wait for this signal, so that an instance that is still starting
+ * claims no firing. Thread-safe.
+ */
 public final class JobReadiness implements ApplicationListener<ApplicationEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(JobReadiness.class);
 
@@ -22,10 +26,12 @@ public final class JobReadiness implements ApplicationListener<ApplicationEvent>
     private final Mono<Void> ready;
 
     /**
-     * Hears nothing until it is a bean.
+     * Creates the listener, which receives events only once it is a bean.
      *
-     * @param hasRunners whether {@code SpringApplication} runs the context. Any other context is ready once it is refreshed
-     * @param limit for an application whose runner never returns
+     * @param hasRunners whether {@code SpringApplication} runs the context. Any other context is ready once it is
+     *     refreshed
+     * @param limit how long to wait for the runners, since a runner may never return. With zero, jobs do not wait for
+     *     them
      */
     public JobReadiness(ApplicationContext context, boolean hasRunners, Duration limit) {
         this.context = context;
@@ -50,7 +56,7 @@ public final class JobReadiness implements ApplicationListener<ApplicationEvent>
         return ready;
     }
 
-    /** Events also come from child contexts. */
+    /** Ignores the refresh of a child context, whose events arrive here, too. */
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
         if (event instanceof ContextRefreshedEvent refreshed

@@ -28,15 +28,25 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringValueResolver;
 
 /**
- * Takes the place of Spring's processor of {@code @Scheduled}. Spring still reads every annotation. For a {@link LeaderOnly} method, the
- * {@link JobRegistrar} then makes a job of Spring's task.
+ * Replaces Spring's processor of {@code @Scheduled}, so that the group, and not a local timer, decides when a
+ * {@link LeaderOnly} method runs. {@link SchedulingTakeover} installs this class, which runs on the thread that creates
+ * a bean.
+ *
+ * <p>The superclass still parses every annotation, and the {@link JobRegistrar} intercepts the resulting task. A
+ * remembered job goes to {@link RememberedJobs}, and a one-time task goes to {@link OneTimeRun}. Jobs without the
+ * memory, and methods without {@code @LeaderOnly}, keep Spring's timer.
  */
 public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostProcessor {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobSchedulingProcessor.class);
 
     private final JobRegistrar registrar;
-    private final ThreadLocal<String> beanInWork = new ThreadLocal<>();
+
+    /**
+     * The name of the bean that is being processed. A job's id needs it, but {@code processScheduled} is not given it.
+     */
+    private final ThreadLocal<String> currentBeanName = new ThreadLocal<>();
+
     private StringValueResolver resolver = text -> text;
     private @Nullable BeanFactory beans;
 
@@ -63,22 +73,22 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
-        String outer = beanInWork.get(); // an expression in an annotation may make another bean
-        beanInWork.set(beanName);
+        String outer = currentBeanName.get(); // an expression in an annotation may make another bean
+        currentBeanName.set(beanName);
         try {
             return Objects.requireNonNull(super.postProcessAfterInitialization(bean, beanName));
         } finally {
             if (outer == null) {
-                beanInWork.remove();
+                currentBeanName.remove();
             } else {
-                beanInWork.set(outer);
+                currentBeanName.set(outer);
             }
         }
     }
 
     @Override
     protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
-        String beanName = Objects.requireNonNull(beanInWork.get());
+        String beanName = Objects.requireNonNull(currentBeanName.get());
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         LeaderOnly annotation = LeaderOnlyMethods.annotationOf(method, type);
         registrar.read(
@@ -98,7 +108,10 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
                 () -> super.processScheduled(scheduled, method, bean));
     }
 
-    /** Beans are asked for when the task starts, since processors are made before other beans. */
+    /**
+     * Chooses how the task of a leader-only method is run. Other beans are looked up only when the task starts, since
+     * Spring creates post-processors before those beans.
+     */
     private JobRegistrar.Taken take(ScheduledMethod method, MarkedMethod marked, Scheduled scheduled, String beanName) {
         BeanFactory all = Objects.requireNonNull(beans);
         if (method.task() instanceof OneTimeTask) {
@@ -121,6 +134,7 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
                 spring -> all.getBean(RememberedJobs.class).start(method, job, spring));
     }
 
+    /** Announces that this instance can run a job without the memory, so that the job's leadership can move here. */
     private void offer(ScheduledMethod method, MarkedMethod marked) {
         LeaderGuards guards = guards();
         JobOffer.Item job = new JobOffer.Item(
@@ -157,7 +171,7 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
         return false;
     }
 
-    /** Spring 6 does not recognize a bean whose tasks it got from a proxy. */
+    /** Includes all beans with jobs, because Spring 6 does not recognize a bean whose tasks it got from a proxy. */
     @Override
     public boolean requiresDestruction(Object bean) {
         return super.requiresDestruction(bean) || !registrar.jobsOf(bean).isEmpty();

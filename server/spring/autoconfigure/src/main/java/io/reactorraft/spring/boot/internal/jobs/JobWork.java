@@ -7,20 +7,28 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What a run of a job does. */
+/**
+ * The application's code for a job: either a blocking task or a publisher. {@link ThreadTurn} runs both kinds.
+ *
+ * <p>The coordination takes a {@link CancellationException} to mean that a run was broken off, and any other error to
+ * mean that the run has failed. Repeats and retries depend on that difference, which the static methods preserve.
+ */
 sealed interface JobWork {
-    /** The run is over when the task returns. */
+    /** Work whose run is over when the task returns. */
     record Blocking(Runnable task) implements JobWork {}
 
-    /** The run is one subscription. It is broken off if the publisher fails with a {@link CancellationException}. */
+    /** Work whose run is one subscription. A {@link CancellationException} of the publisher breaks the run off. */
     record Reactive(Publisher<?> publisher) implements JobWork {}
 
-    /** Whatever the application throws is an outcome. Kotlin's {@code withTimeout} throws a {@link CancellationException}, for instance. */
+    /**
+     * Wraps a {@link CancellationException} that the application itself has thrown, so that the run counts as failed
+     * and not as broken off. Kotlin's {@code withTimeout} throws such an exception, for instance.
+     */
     static Throwable asFailure(Throwable thrown) {
         return thrown instanceof CancellationException ? new IllegalStateException(thrown) : thrown;
     }
 
-    /** No error handler of a scheduler sees the errors of a publisher. */
+    /** Logs the errors of a publisher, which no scheduler's error handler sees, and makes them count as failures. */
     static Flux<?> logged(String job, Publisher<?> work) {
         return Flux.from(work).doOnError(failure -> log(job, failure)).onErrorMap(JobWork::asFailure);
     }
@@ -29,7 +37,10 @@ sealed interface JobWork {
         LoggerFactory.getLogger(JobWork.class).warn("The job '{}' has failed", job, failure);
     }
 
-    /** Breaks the work off if {@code limit} completes it early. */
+    /**
+     * Applies an operator that may complete the work early, and turns such an early end into a
+     * {@link CancellationException}. Otherwise half-done work would count as a success.
+     */
     static Mono<Void> within(UnaryOperator<Flux<Object>> limit, Publisher<?> work) {
         return limit.apply(Flux.from(work).thenMany(Flux.<Object>just(true)))
                 .switchIfEmpty(Mono.error(CancellationException::new))

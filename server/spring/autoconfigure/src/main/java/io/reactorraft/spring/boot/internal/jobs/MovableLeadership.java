@@ -13,8 +13,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /**
- * A leadership with a name for which remembered jobs stand, as other calls under that name see it. The group moves such a leadership to
- * spread the jobs, but not while {@link Election#whileLeader} runs. So each call runs {@code whileLeader} for its own duration.
+ * A named leadership that remembered jobs share with ordinary {@code @LeaderOnly} calls. Each call pins the leadership,
+ * so that it is not moved to another instance during the call.
+ *
+ * <p>The coordination moves the leaderships of jobs in order to spread the jobs, but never while
+ * {@link Election#whileLeader} runs. So each call subscribes to {@code whileLeader} for its own duration.
+ * {@link RememberedJobs} puts this class into the guard of the name. Thread-safe.
  */
 record MovableLeadership(Election election) implements RequiredLeadership {
 
@@ -46,7 +50,7 @@ record MovableLeadership(Election election) implements RequiredLeadership {
                         .doFinally(signal -> pin.dispose());
     }
 
-    /** Null: the leadership has moved meanwhile. */
+    /** Pins the leadership until the result is disposed of. Returns null if the grant has ended meanwhile. */
     private @Nullable Disposable pin(Optional<Grant> grant, Sinks.Empty<Void> lost) {
         Disposable pin = election.whileLeader(same -> Flux.never().doOnCancel(lost::tryEmitEmpty))
                 .subscribe(nothing -> {}, failed -> lost.tryEmitEmpty());

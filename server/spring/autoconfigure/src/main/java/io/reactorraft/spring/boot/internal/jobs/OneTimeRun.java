@@ -11,10 +11,16 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A one-time task, such as {@code @Scheduled(initialDelay = 5000)}. After its delay it waits until its instance is ready and leads. */
+/**
+ * Runs a one-time {@code @LeaderOnly} task, such as {@code @Scheduled(initialDelay = 5000)}. With Spring's own timer,
+ * the only call would be skipped if the instance did not lead at that moment. So after its delay, the task waits until
+ * this instance is ready and leads, and then runs on the application's scheduler.
+ *
+ * <p>The group does not remember such a task, so it runs once on each instance that comes to lead.
+ */
 record OneTimeRun(ScheduledMethod method, LeaderGuards guards, TaskScheduler scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(OneTimeRun.class);
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     void start() {
         Disposable timer = method.timer(scheduler, this::becomeDue);
@@ -31,8 +37,8 @@ record OneTimeRun(ScheduledMethod method, LeaderGuards guards, TaskScheduler sch
     private void awaitLeadership(Duration pause) {
         Executor executor = method.executor(scheduler);
         guards.ready()
-                .thenMany(Flux.interval(pause, LOOK))
-                .filter(look -> guard().leadership().isHeld())
+                .thenMany(Flux.interval(pause, POLL_INTERVAL))
+                .filter(tick -> guard().leadership().isHeld())
                 .next()
                 .takeUntilOther(end())
                 .subscribe(
@@ -40,10 +46,11 @@ record OneTimeRun(ScheduledMethod method, LeaderGuards guards, TaskScheduler sch
                         refused -> LOG.warn("The one-time task {} does not run", method.method(), refused));
     }
 
+    /** Calls the method, and waits again if the guard has skipped the call, as it does during a handover. */
     private void call() {
         if (!method.handle().isCancelled()
                 && guards.skips(method.method(), method.task().getRunnable())) {
-            awaitLeadership(LOOK);
+            awaitLeadership(POLL_INTERVAL);
         }
     }
 

@@ -17,18 +17,23 @@ import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Flux;
 
 /**
- * A scheduled method that returns a publisher, or suspends. Spring's own task for such a method shows neither its end nor its context, so
- * this class calls the method, and observes the call as Spring would.
+ * Calls a scheduled method that returns a publisher, or is a suspending Kotlin function, for {@link RememberedJobs}.
+ * Spring's own task for such a method hides the subscription. But a run must know when the work ends, and must put the
+ * firing into Reactor's context. So this class calls the method itself, and records the Micrometer observation that
+ * Spring would record.
  */
 record ReactiveMethod(
         ScheduledMethod scheduled,
         ReactiveAdapter adapter,
         @Nullable ObservationRegistry observations) {
 
-    /** The key of Micrometer's accessor, whose class needs a library that applications may lack. */
+    /**
+     * The key of the current observation in Reactor's context. It is copied here because Micrometer's accessor, which
+     * defines the key, needs a library that applications may lack.
+     */
     private static final String OBSERVATION = "micrometer.observation";
 
-    /** Null: the method's work is done when the method returns. */
+    /** Returns null for an ordinary method, whose work is done when the method returns. */
     static @Nullable ReactiveMethod of(ScheduledMethod scheduled, @Nullable ObservationRegistry observations) {
         ReactiveAdapter adapter = LeaderOnlyMethods.adapter(LeaderOnlyMethods.resultOf(scheduled.method()));
         return adapter == null ? null : new ReactiveMethod(scheduled, adapter, observations);

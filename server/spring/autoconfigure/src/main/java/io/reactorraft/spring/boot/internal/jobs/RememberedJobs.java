@@ -30,11 +30,19 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Has the coordination run the scheduled {@link io.reactorraft.spring.LeaderOnly} methods, once for each firing. Each job has a timer, too,
- * which runs the job until all members can remember jobs. Thread-safe.
+ * Turns each scheduled {@link io.reactorraft.spring.LeaderOnly} method into a job of the coordination, so that each
+ * firing begins at most once and a missed firing is made up. {@link JobSchedulingProcessor} supplies the methods. This
+ * class decides when this instance owns a job, on which scheduler the job runs, and when it ends. Then it hands the job
+ * to {@link RunningJobs}.
+ *
+ * <p>Each job also has a plain timer, which runs the job during a rollout until all members can remember jobs.
+ * Thread-safe.
  */
 public final class RememberedJobs {
-    /** The job joins the candidacy of its guard on another thread. If the guard left before, the leadership would be given up. */
+    /**
+     * How long the guard and the job both campaign for a named leadership. The job joins the campaign on another
+     * thread. If the guard withdrew before that, this instance would give the leadership up.
+     */
     private static final Duration OVERLAP = Duration.ofSeconds(1);
 
     private final RunningJobs jobs;
@@ -43,9 +51,16 @@ public final class RememberedJobs {
     private final JobMemoryProbe memory;
     private final boolean othersMayNotClaim;
     private final Interruptions interruptions;
+
+    /** The schedulers, by the attribute {@code scheduler} of {@code @Scheduled}. */
     private final Map<String, Pool> byQualifier = new ConcurrentHashMap<>();
 
-    /** @param works completes once the scheduler has run a task, which {@code NoOpTaskScheduler} never does */
+    /**
+     * The threads of one of the application's schedulers.
+     *
+     * @param works completes once the scheduler has run a task. A {@code NoOpTaskScheduler} never does, and its
+     *     instance must not own jobs that it would never run
+     */
     private record Pool(JobThreads threads, Mono<Void> works) {
         static Pool of(Executor scheduler) {
             JobThreads threads = new JobThreads(scheduler);
@@ -59,7 +74,8 @@ public final class RememberedJobs {
      * Starts no job yet.
      *
      * @param remembers asks the group whether it remembers jobs, and never gives a stale false
-     * @param othersMayNotClaim whether other instances may have the memory switched off, as in the rollout that switches it on
+     * @param othersMayNotClaim whether other instances may have the memory switched off, as in the rollout that
+     *     switches it on
      */
     public RememberedJobs(
             RunningJobs jobs,
@@ -76,7 +92,11 @@ public final class RememberedJobs {
         this.interruptions = interruptions;
     }
 
-    /** @param inZone makes the job, for the zone of its scheduler */
+    /**
+     * Starts the job of one method. The job ends at a shutdown, or when Spring cancels the method's task.
+     *
+     * @param inZone creates the job, given the time zone of its scheduler
+     */
     void start(ScheduledMethod method, Function<ZoneId, Job> inZone, ScheduledTaskRegistrar spring) {
         TaskScheduler scheduler = Objects.requireNonNull(spring.getScheduler());
         Executor executor = method.executor(scheduler);
@@ -92,23 +112,26 @@ public final class RememberedJobs {
         Mono<Void> canRun = guards.ready().then(pool.works);
         Mono<Void> end =
                 Mono.firstWithSignal(guard.calls().closing(), method.handle().cancelled());
-        Mono<Void> mayEnter = mayEnter(standing).takeUntilOther(end).cache();
+        Mono<Void> mayRegister = mayRegister(standing).takeUntilOther(end).cache();
 
+        // The plain timer runs the job until the group has the memory.
         AtomicInteger timerRuns = new AtomicInteger();
         Disposable timer = method.timer(scheduler, () -> runUnlessRemembered(method, guard, timerRuns));
         Mono<Void> remembered = memory.begun(guard.calls().closing());
         remembered.or(end).doFinally(signal -> timer.dispose()).subscribe();
 
+        // A job without a name follows the group's leader. Any other job follows its named leadership.
         Job owned = standing == null
                 ? job.ownedWhile(leadsAndTakesCalls(guard)).readyWhile(canRun.thenReturn(true))
                 : job.ownedBy(name).readyWhile(canRun.thenMany(standing.fit()));
         ThreadTurn.Place place = new ThreadTurn.Place(
                 pool.threads, guard.calls(), interruptions, method.method(), () -> timerRuns.get() == 0);
         JobWork work = work(job.id(), method, guard, spring.getObservationRegistry());
-        guards.awaitAtShutdown(jobs.run(owned, place, () -> work, mayEnter, end));
+        guards.awaitAtShutdown(jobs.run(owned, place, () -> work, mayRegister, end));
         canRun.then(guards.offering(new JobOffer.Item(name, job.id()))).or(end).subscribe();
         if (standing != null) {
-            Mono.when(remembered, mayEnter, canRun)
+            // Leave the campaign to the job, since the guard's own campaign would keep the leadership from moving.
+            Mono.when(remembered, mayRegister, canRun)
                     .then(Mono.delay(OVERLAP))
                     .then(standing.leaveToJob())
                     .or(end)
@@ -116,7 +139,10 @@ public final class RememberedJobs {
         }
     }
 
-    /** The group is asked at each firing: once its memory has begun, the firing will be claimed, after the timer's last run. */
+    /**
+     * Runs a firing of the plain timer, unless the memory has begun and the firing will be claimed. So the group is
+     * asked at each firing. The counter keeps a claimed run from beginning beside the timer's last run.
+     */
     private void runUnlessRemembered(ScheduledMethod method, Guard guard, AtomicInteger timerRuns) {
         timerRuns.incrementAndGet();
         try {
@@ -128,7 +154,10 @@ public final class RememberedJobs {
         }
     }
 
-    /** The coordination cancels a run whose session is lost. A publisher that begins on the group's leader also ends if that steps down. */
+    /**
+     * Returns the work of a method. The coordination cancels a run whose session is lost. A publisher that begins under
+     * the group's leadership is also cancelled when this instance steps down.
+     */
     private JobWork work(String id, ScheduledMethod method, Guard guard, @Nullable ObservationRegistry observations) {
         ReactiveMethod reactive = ReactiveMethod.of(method, observations);
         if (reactive == null) {
@@ -143,10 +172,11 @@ public final class RememberedJobs {
     }
 
     /**
-     * Completes when this instance may enter the job in the group's memory. An owner without the memory runs firings and claims none. If
-     * the group knew the job meanwhile, the next owner would make those firings up. So only an instance that has led enters the job.
+     * Completes when this instance may register the job in the group's memory. An owner whose memory is switched off
+     * runs firings without claiming them. If the group knew the job meanwhile, the next owner would run those firings
+     * again. So if there may be such owners, only an instance that has led registers the job.
      */
-    private Mono<Void> mayEnter(@Nullable NamedStanding standing) {
+    private Mono<Void> mayRegister(@Nullable NamedStanding standing) {
         if (!othersMayNotClaim) {
             return Mono.empty();
         }
@@ -159,7 +189,10 @@ public final class RememberedJobs {
                 : standing.candidate().hasLed();
     }
 
-    /** A planned handover waits for the open run, and must not meet the next. */
+    /**
+     * Emits whether this instance owns the jobs of the group's leader. Ownership ends as soon as a planned handover
+     * begins, because the handover waits for the open run, and no further run may start.
+     */
     private Flux<Boolean> leadsAndTakesCalls(Guard guard) {
         return Flux.combineLatest(
                         Flux.defer(leadership::changes).map(Leadership::leading).concatWithValues(false),

@@ -16,7 +16,13 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
-/** The jobs that this instance has handed to the coordination. A job begins once its predecessor of the same id has ended. Thread-safe. */
+/**
+ * Subscribes to {@code Coordination.schedule} for the jobs of {@link RememberedJobs} and {@link RuntimeJobs}. It gives
+ * each run a {@link ThreadTurn}, passes the events to each {@link JobListener}, and subscribes again after an error.
+ *
+ * <p>The coordination refuses two jobs with the same id on one instance. So a job that replaces another job, as after
+ * the refresh of a bean, begins only once its predecessor has ended. Thread-safe.
+ */
 public final class RunningJobs {
     private static final Logger LOG = LoggerFactory.getLogger(RunningJobs.class);
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
@@ -24,11 +30,14 @@ public final class RunningJobs {
 
     private final @Nullable Coordination coordination;
     private final List<JobListener> listeners;
+
+    /** The newest job of each id. */
     private final Map<String, Running> latest = new HashMap<>();
 
+    /** One job. It is ending once it was asked to end, and has ended once its last run is over. */
     private record Running(AtomicBoolean isEnding, Sinks.Empty<Void> ended) {}
 
-    /** Without a coordination, every job is refused. */
+    /** Creates an empty set of jobs. If the coordination is null, every job is refused. */
     public RunningJobs(@Nullable Coordination coordination, List<JobListener> listeners) {
         this.coordination = coordination;
         this.listeners = listeners;
@@ -43,10 +52,10 @@ public final class RunningJobs {
     }
 
     /**
-     * Runs the job from the completion of {@code begin} until that of {@code end}.
+     * Runs the job from the completion of {@code begin} until the completion of {@code end}.
      *
-     * @return completes once the outcome of the last run is recorded; never fails
-     * @throws IllegalArgumentException if a job with this id goes on
+     * @return completes once the outcome of the last run is recorded, and never fails
+     * @throws IllegalArgumentException if another job has this id and is not ending
      */
     synchronized Mono<Void> run(
             Job job, ThreadTurn.Place place, Supplier<JobWork> work, Mono<Void> begin, Mono<Void> end) {

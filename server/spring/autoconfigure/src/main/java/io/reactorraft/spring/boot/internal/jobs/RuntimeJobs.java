@@ -33,9 +33,16 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
-/** Gives each job a leadership of its own, and a thread of a pool that only these jobs use. Thread-safe. */
+/**
+ * Implements {@link RaftJobs}, by which the application adds, changes and removes jobs at run time, such as one job for
+ * each tenant. The jobs go to the coordination through {@link RunningJobs}. By default each job has its own named
+ * leadership, so the jobs spread over the instances.
+ *
+ * <p>The runs have their own thread pool, so they may block and need no {@code @EnableScheduling}. No firing is claimed
+ * while the context is stopped. Thread-safe.
+ */
 public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBean {
-    /** As many as a group remembers. */
+    /** The limit on jobs, which equals the number of jobs that a group remembers. */
     static final int MAX_JOBS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(RuntimeJobs.class);
@@ -47,17 +54,20 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
     private final ThreadPoolExecutor pool;
     private final Sinks.Many<Boolean> started = Sinks.many().replay().latestOrDefault(true);
     private final ThreadTurn.Place place;
-    private final Map<String, Made> byId = new HashMap<>();
+    private final Map<String, Registration> byId = new HashMap<>();
+
+    /** The pending requests that the group forget a removed job. Scheduling the id again cancels its request. */
     private final Map<String, Disposable> forgetting = new ConcurrentHashMap<>();
 
     private volatile boolean isStarted = true;
 
-    private record Made(Job job, AtomicReference<JobWork> work, Sinks.Empty<Void> end, Mono<Void> ended) {}
+    /** A scheduled job. Completing {@code end} asks the job to end, and {@code ended} completes after its last run. */
+    private record Registration(Job job, AtomicReference<JobWork> work, Sinks.Empty<Void> end, Mono<Void> ended) {}
 
     /**
      * Starts no thread yet.
      *
-     * @param guards null: Raft is switched off
+     * @param guards lets a shutdown wait for the runs, or is null if Raft is switched off
      */
     public RuntimeJobs(
             RunningJobs running,
@@ -75,7 +85,8 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
                 threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         pool.allowCoreThreadTimeOut(true);
         LeaderCalls calls = guards == null ? new LeaderCalls() : guards.ofRuntimeJobs();
-        // A job that closes the context must not interrupt its own shutdown.
+        // Interrupt the runs once the shutdown stops waiting for them. But a job that closes the context must not
+        // interrupt its own shutdown.
         calls.overdue()
                 .then(Mono.defer(() -> calls.isInside(Context.empty())
                         ? Mono.empty()
@@ -110,8 +121,9 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
     }
 
     private synchronized void put(Job job, JobWork work) {
-        Made before = byId.get(job.id());
+        Registration before = byId.get(job.id());
         if (before != null && before.job.equals(job)) {
+            // The settings are unchanged, so the job goes on, and its next run takes the new work.
             before.work.set(work);
             return;
         }
@@ -131,7 +143,7 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
                 () -> Objects.requireNonNull(latest.get()),
                 Mono.empty(),
                 end.asMono().or(place.calls().closing()));
-        byId.put(job.id(), new Made(job, latest, end, ended));
+        byId.put(job.id(), new Registration(job, latest, end, ended));
         if (guards != null) {
             guards.awaitAtShutdown(ended);
         }
@@ -139,25 +151,25 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
 
     @Override
     public synchronized boolean remove(String id) {
-        Made made = byId.remove(id);
-        if (made == null) {
+        Registration registration = byId.remove(id);
+        if (registration == null) {
             return false;
         }
-        made.end.tryEmitEmpty();
-        // Only its own leadership shows whether another instance has the job. A clean-up at a shutdown does not mean
-        // the job's end.
-        if (made.job.ownedBy(id).equals(made.job)
+        registration.end.tryEmitEmpty();
+        // The group may forget only a job that has its own leadership, because only that leadership shows whether
+        // another instance still has the job. A removal during a shutdown is a clean-up, and the job is still wanted.
+        if (registration.job.ownedBy(id).equals(registration.job)
                 && isStarted
                 && !place.interruptions().shutsDown().getAsBoolean()) {
-            forgetAfterItsEnd(id, made);
+            forgetAfterItsEnd(id, registration);
         }
         return true;
     }
 
-    private void forgetAfterItsEnd(String id, Made made) {
+    private void forgetAfterItsEnd(String id, Registration registration) {
         Disposable.Swap request = Disposables.swap();
         forgetting.put(id, request);
-        request.update(made.ended
+        request.update(registration.ended
                 .then(Mono.defer(() -> running.coordination().admin().forget(id)))
                 .doFinally(signal -> forgetting.remove(id, request))
                 .subscribe(
@@ -178,8 +190,8 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
     }
 
     private synchronized Mono<Void> workOf(String id) {
-        Made made = byId.get(id);
-        JobWork work = made == null ? null : made.work.get();
+        Registration registration = byId.get(id);
+        JobWork work = registration == null ? null : registration.work.get();
         if (work instanceof JobWork.Blocking blocking) {
             return Mono.fromRunnable(blocking.task());
         }
@@ -202,14 +214,16 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
         started.tryEmitNext(true);
     }
 
-    /** Spring 7 also stops the contexts of tests while it does not use them. */
+    /**
+     * Suspends the jobs until the next start. Spring 7 also stops the context of a test while that context is unused.
+     */
     @Override
     public synchronized void stop() {
         isStarted = false;
         started.tryEmitNext(false);
     }
 
-    /** With a node or a client, their shutdown waits for the runs. */
+    /** Waits for open runs only if Raft is switched off. Otherwise the shutdown of the node or the client waits. */
     @Override
     public void stop(Runnable callback) {
         stop();

@@ -11,11 +11,20 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 
-/** Puts {@link JobSchedulingProcessor} in the place of the processor that {@code @EnableScheduling} defines. */
+/**
+ * Replaces the bean definition of the processor that {@code @EnableScheduling} defines with
+ * {@link JobSchedulingProcessor}. Spring's own processor would give each leader-only method a local timer, and the
+ * group would remember no firing.
+ *
+ * <p>A processor that the application has defined itself stays, and causes a warning. Spring calls this class once,
+ * before it creates the application's beans.
+ */
 public final class SchedulingTakeover implements BeanDefinitionRegistryPostProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(SchedulingTakeover.class);
 
-    /** The bean's name differs between the versions of Spring. */
+    /**
+     * Finds Spring's processor by its configuration class, since the bean's name differs between versions of Spring.
+     */
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
         for (String name : registry.getBeanDefinitionNames()) {

@@ -32,33 +32,72 @@ import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 /**
- * One run on a thread of the application: the thread is taken, waits for the claim, and calls the work. From before the claim until the
- * outcome is recorded, the run counts as a call that a stop or a handover waits for. Thread-safe.
+ * Reserves a thread of the application's scheduler or pool for one run of a job, and runs the work on that thread. The
+ * thread is reserved before the firing is claimed. Otherwise a claimed firing could wait in the queue behind a long
+ * job, and a stop would lose that firing. The coordination drives the steps:
+ *
+ * <ol>
+ *   <li>{@link #begin} queues a task. Once the task has a thread, it reports that and blocks.
+ *   <li>The coordination claims the firing, and subscribes to {@link #run}, which hands the work to that thread.
+ *   <li>The coordination records the outcome, and calls {@link #end}.
+ * </ol>
+ *
+ * <p>From before the claim until the end, the run counts as a call for which a stop or a handover waits. Thread-safe:
+ * the monitor guards the mutable fields that are not volatile.
  */
 final class ThreadTurn implements JobTurn {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadTurn.class);
 
     private final Place place;
+
+    /** The task in the queue. It is kept in a field so that the same object can be withdrawn. */
     private final Runnable entry = this::onThread;
+
+    /** Emits, once the task has a thread, whether the firing may be claimed. */
     private final Sinks.One<Boolean> begun = Sinks.one();
+
+    /** The next action of the reserved thread: the work, or nothing if the turn ends without a claim. */
     private final CompletableFuture<Runnable> afterClaim = new CompletableFuture<>();
+
+    /** Completes when the reserved thread returns to its pool. */
     private final CompletableFuture<Void> threadIsBack = new CompletableFuture<>();
+
+    /** Completes at {@link #end}, which also releases a cancel that waits for work that hangs. */
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
     private final Disposable.Swap subscription = Disposables.swap();
+
+    /** Completes with the error of the work, or empty if the work has succeeded. */
     private final CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
+
     private final ReactorTasks tasks = new ReactorTasks(this::failFatally);
-    private @Nullable Thread worker; // while it is in the work
+
+    /** The reserved thread while it calls the method or subscribes to the publisher, and otherwise null. */
+    private @Nullable Thread worker;
+
+    /** Whether {@link LeaderCalls} counts this run as a running call, which {@link #end} must then end. */
     private boolean isCounted;
+
+    /** Whether the work must not begin any more, because of a cancel, a timeout or the end of the turn. */
     private boolean isCancelled;
+
+    /** Whether the run has timed out, so that the interrupt must be cleared before the thread returns to its pool. */
     private boolean hasTimedOut;
+
+    /** Whether the work is a blocking task. A cancel does not stop such a task, so its outcome still counts. */
     private volatile boolean isBlocking;
-    private volatile boolean isCutShort; // what a publisher signals after its cancel may be the effect of that cancel
 
     /**
-     * Where the runs of one job take place.
+     * Whether a publisher was cancelled before it had an outcome. The run is then broken off, because any later signal
+     * may be an effect of the cancel.
+     */
+    private volatile boolean isCutShort;
+
+    /**
+     * The surroundings that all runs of one job share.
      *
-     * @param method null: the job was made at run time
-     * @param isFree asked on the thread, before the claim
+     * @param method the scheduled method, or null if the job was made at run time
+     * @param isFree says whether a run may begin. It is asked on the reserved thread, before the claim
      */
     record Place(
             JobThreads threads,
@@ -82,7 +121,7 @@ final class ThreadTurn implements JobTurn {
         return begun.asMono();
     }
 
-    /** The wait ends with the session at the latest. */
+    /** Holds the reserved thread until the claim is decided. That wait ends with the session at the latest. */
     private void onThread() {
         try {
             boolean mayClaim = place.isFree.getAsBoolean() && count();
@@ -100,16 +139,17 @@ final class ThreadTurn implements JobTurn {
         return isCounted;
     }
 
-    /** Runs the work in the turn that the coordination has put into the context. Fails with {@link CancellationException} if it is broken off. */
+    /** Runs the work on the reserved thread. Fails with a {@link CancellationException} if the run is broken off. */
     static Mono<Void> run(Firing firing, JobWork work) {
         return Mono.create(sink -> {
+            // The coordination puts the run's turn into the context. RunningJobs makes every turn a ThreadTurn.
             ThreadTurn turn = (ThreadTurn) sink.contextView().get(JobTurn.class);
             sink.onCancel(turn::cancel);
             turn.afterClaim.complete(() -> turn.call(firing, work, sink));
         });
     }
 
-    /** Throws what the work threw, for the error handler of the scheduler. */
+    /** Calls the work on the reserved thread. Rethrows its exception, so that the scheduler's error handler sees it. */
     private void call(Firing firing, JobWork work, MonoSink<Void> sink) {
         isBlocking = work instanceof JobWork.Blocking;
         if (!enterWork()) {
@@ -122,18 +162,19 @@ final class ThreadTurn implements JobTurn {
         try {
             if (work instanceof JobWork.Blocking blocking) {
                 run.call(Executors.callable(blocking.task()));
-                outcome.complete(ofMethod(null));
+                outcome.complete(outcomeOf(null));
             } else if (work instanceof JobWork.Reactive reactive) {
                 subscribe(run, reactive.publisher());
             }
         } catch (Throwable thrown) {
-            outcome.complete(ofMethod(thrown));
+            outcome.complete(outcomeOf(thrown));
             ReflectionUtils.rethrowRuntimeException(thrown);
         } finally {
             leaveWork();
         }
     }
 
+    /** Fails the run after an error that Reactor throws and does not signal. The publisher would never end. */
     private void failFatally(Throwable error) {
         try {
             subscription.dispose();
@@ -151,10 +192,14 @@ final class ThreadTurn implements JobTurn {
         tasks.run(() -> work.subscribe(
                 nothing -> {},
                 error -> outcome.complete(Optional.of(orBrokenOff(error))),
-                () -> outcome.complete(ofMethod(null))));
+                () -> outcome.complete(outcomeOf(null))));
     }
 
-    private Optional<Throwable> ofMethod(@Nullable Throwable thrown) {
+    /**
+     * Returns the outcome of work that has just ended on this thread. Work that a shutdown has interrupted is broken
+     * off even if it returned normally, since it may have swallowed the interrupt.
+     */
+    private Optional<Throwable> outcomeOf(@Nullable Throwable thrown) {
         if (place.interruptions.haveHitThisThread()) {
             return Optional.of(new CancellationException());
         }
@@ -166,7 +211,10 @@ final class ThreadTurn implements JobTurn {
                 .map(this::orBrokenOff);
     }
 
-    /** Once the shutdown waits no longer, the beans that the work needs are stopping. */
+    /**
+     * Counts an error as a broken-off run if the shutdown may have caused it. Once the shutdown has stopped waiting for
+     * runs, the beans that the work needs are stopping.
+     */
     private Throwable orBrokenOff(Throwable error) {
         return place.calls.isOverdue() || place.interruptions.explain(error) ? new CancellationException() : error;
     }
@@ -192,15 +240,18 @@ final class ThreadTurn implements JobTurn {
         }
     }
 
-    /** Keeps the work from beginning. Answers the thread that is in the work already. */
-    private synchronized @Nullable Thread forbid() {
+    /** Keeps the work from beginning. Returns the thread that already runs the work, or null. */
+    private synchronized @Nullable Thread preventStart() {
         isCancelled = true;
         return worker;
     }
 
-    /** The run stays open until this returns. */
+    /**
+     * Cancels a publisher, and blocks until no thread runs the work any more. The run stays open until this method
+     * returns, so the next run does not begin beside work that cannot be cancelled.
+     */
     private void cancel() {
-        Thread inWork = forbid();
+        Thread inWork = preventStart();
         isCutShort = !isBlocking && !outcome.isDone();
         subscription.dispose();
         if (!Thread.currentThread().equals(inWork) && !Schedulers.isInNonBlockingThread()) {
@@ -218,7 +269,8 @@ final class ThreadTurn implements JobTurn {
 
     @Override
     public void end() {
-        if (forbid() != null) {
+        if (preventStart() != null) {
+            // An operator has freed a run that hangs. The scheduler may have no other thread for the jobs.
             place.threads.replace(threadIsBack);
         }
         place.threads.withdraw(entry);

@@ -2,9 +2,17 @@ package io.reactorraft.spring.boot.internal.leader;
 
 import java.lang.reflect.Method;
 
-/** Hears of each call of a {@link io.reactorraft.spring.LeaderOnly} method, on the caller's thread. The run of a claimed firing is no call. */
+/**
+ * Is notified whenever a call of a {@link io.reactorraft.spring.LeaderOnly} method is let through or skipped. A skipped
+ * call is otherwise silent, so {@code CallMeters} counts the calls through this interface. The listener runs on the
+ * caller's thread. The run of a claimed firing is not reported as a call.
+ */
 public interface CallListener {
 
-    /** If {@code runs} is false, this instance lacks the leadership or is giving it up, and the call does nothing. */
+    /**
+     * Reports one call.
+     *
+     * @param runs false if the call is skipped, because this instance lacks the leadership or is giving it up
+     */
     void called(Method method, boolean runs);
 }

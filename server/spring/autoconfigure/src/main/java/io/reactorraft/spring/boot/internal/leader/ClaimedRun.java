@@ -8,27 +8,31 @@ import org.jspecify.annotations.Nullable;
 import reactor.util.context.ContextView;
 
 /**
- * The run of a firing that this instance has claimed. The run passes its method's guard: if the guard skipped the method, no instance would
- * run the firing. A run is known to its thread while the method is called, and to the subscription of a returned publisher.
+ * Marks a call as the run of a firing that this instance has claimed, so that {@link LeaderOnlyInterceptor} lets the
+ * call through without checking the leadership. The claim has used the firing up. If the interceptor skipped the
+ * method, for instance because a handover has just begun, no instance would run that firing.
  *
- * @param method null: the run is of no guarded method
+ * <p>{@code ThreadTurn} creates the mark. It is in a thread-local variable while the method is called, and in Reactor's
+ * context for a returned publisher.
+ *
+ * @param method the only method that is let through, or null if the job was made at run time
  */
 public record ClaimedRun(Firing firing, @Nullable Method method, LeaderCalls calls) {
     private static final ThreadLocal<ClaimedRun> CURRENT = new ThreadLocal<>();
 
-    /** Whether this thread runs a claimed firing of the method. */
+    /** Returns whether this thread runs a claimed firing of the method. */
     static boolean isCurrent(Method called) {
         ClaimedRun run = CURRENT.get();
         return run != null && run.isOf(called);
     }
 
-    /** Null: the subscription is no claimed run of the method. */
+    /** Returns the claimed run of this method that the context carries, or null. */
     static @Nullable ClaimedRun in(ContextView context, Method called) {
         ClaimedRun run = context.getOrDefault(ClaimedRun.class, null);
         return run != null && run.isOf(called) ? run : null;
     }
 
-    /** A proxy around another proxy sees the method of an interface. */
+    /** Compares the methods loosely, because a proxy around another proxy sees the method of an interface. */
     private boolean isOf(Method called) {
         return method != null
                 && called.getName().equals(method.getName())
@@ -36,6 +40,7 @@ public record ClaimedRun(Firing firing, @Nullable Method method, LeaderCalls cal
                 && called.getDeclaringClass().isAssignableFrom(method.getDeclaringClass());
     }
 
+    /** Calls the body with this run and its firing set on the current thread. */
     public @Nullable Object call(Callable<@Nullable Object> body) throws Exception {
         ClaimedRun before = CURRENT.get();
         CURRENT.set(this);

@@ -8,11 +8,13 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 
 /**
- * The proxies of beans in a circular reference, which other beans get before the bean is ready.
+ * Keeps {@code @LeaderOnly} effective on beans in a circular reference. Other beans get the proxy of such a bean early,
+ * before the bean is initialized.
  *
- * <p>Spring accepts such a proxy only if the post-processors end with the bare bean. But the processors of {@code @Scheduled} and of
- * message listeners keep the object that they are given, and would call a bare bean on every instance. So {@link LeaderOnlyProcessor} hands
- * them the proxy, and this processor runs last and returns the bare bean.
+ * <p>Spring accepts an early proxy only if the chain of post-processors ends with the bare bean. But the processors of
+ * {@code @Scheduled} and of message listeners keep the object that they are given, and would call a bare bean on every
+ * instance. So {@link LeaderOnlyProcessor} hands them the proxy, and this processor runs last and returns the bare bean
+ * to Spring. Thread-safe.
  */
 final class EarlyProxies implements BeanPostProcessor {
     private final ConfigurableBeanFactory beans;
@@ -24,10 +26,11 @@ final class EarlyProxies implements BeanPostProcessor {
 
     void add(String name, Object proxy) {
         proxies.put(name, proxy);
-        beans.addBeanPostProcessor(this); // moves it to the end; no order of a bean comes after Spring's own processors
+        // Adding this processor again moves it to the end. No order value would put it behind Spring's own processors.
+        beans.addBeanPostProcessor(this);
     }
 
-    /** The proxy that other beans have of this bare bean; null: there is none. */
+    /** Returns the early proxy that other beans have of this bare bean, or null if there is none. */
     @Nullable
     Object of(Object bean, String name) {
         Object proxy = proxies.get(name);

@@ -13,11 +13,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.function.Tuple2;
 
-/** The leadership of the group, as the application's {@link RaftLeadership} shows it. */
+/**
+ * The leadership that a {@code @LeaderOnly} method without a name needs: the leadership of the group, as the bean
+ * {@link RaftLeadership} reports it.
+ *
+ * <p>A publisher is tied to the term in which it began, and is cancelled when this instance stops leading in that term.
+ * The class follows the stream of changes, and also polls the status, because the application may keep the stream's
+ * thread busy while another instance already leads. Thread-safe.
+ */
 public final class GroupLeadership implements RequiredLeadership {
     private final Supplier<RaftLeadership> leadership;
 
-    /** The bean is asked for at the first call: beans around which a proxy is put may be made before it. */
+    /** Looks the bean up only at the first call, because guarded beans may be created before it. */
     GroupLeadership(Supplier<RaftLeadership> leadership) {
         this.leadership = SingletonSupplier.of(leadership);
     }
@@ -36,12 +43,18 @@ public final class GroupLeadership implements RequiredLeadership {
                 : null;
     }
 
-    /** Completes once the leadership of this term is over, even if the thread that shows the changes is busy. */
+    /**
+     * Polls the status, and completes once the leadership of this term is over, even if the stream of changes is held
+     * up.
+     */
     public static Mono<Void> lossByStatus(RaftLeadership leadership, long term) {
         return lossByStatus(leadership, term, leads(leadership.current(), term));
     }
 
-    /** A leader without its lease is a candidate in the same term. So a candidate comes before the leadership only until that was seen. */
+    /**
+     * Polls for the loss. A candidate in this term is either about to lead, or is a leader that has lost its lease. So
+     * the role of a candidate counts as a loss only after the leadership was seen.
+     */
     private static Mono<Void> lossByStatus(RaftLeadership leadership, long term, boolean wasSeen) {
         AtomicBoolean hasLed = new AtomicBoolean(wasSeen);
         return OwnThreads.afterLoss(() -> {
@@ -65,8 +78,9 @@ public final class GroupLeadership implements RequiredLeadership {
     }
 
     /**
-     * The first change is the one shown last. It may be older than the leadership that the work began in, or newer, if the
-     * application's own {@link RaftLeadership} shows its changes first.
+     * Returns whether a change ends the leadership of this term. The stream first replays its latest change, which is
+     * no loss if it is older than that leadership. The replayed change may also be newer, if the application's own
+     * {@link RaftLeadership} emits a change before it updates its status.
      */
     private boolean isLoss(long index, Leadership seen, long term) {
         return !leads(seen, term)
@@ -75,7 +89,7 @@ public final class GroupLeadership implements RequiredLeadership {
                         || !leads(leadership.get().current(), term));
     }
 
-    /** Whether a leadership in this term may come after what was seen. */
+    /** Returns whether a leadership in this term may still follow the state that was seen. */
     private static boolean isBefore(Leadership seen, long term) {
         return seen.term() < term || (seen.term() == term && seen.role() == Role.CANDIDATE);
     }

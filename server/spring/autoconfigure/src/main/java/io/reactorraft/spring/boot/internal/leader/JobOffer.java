@@ -9,20 +9,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The scheduled methods that one instance can run now. Immutable. */
+/**
+ * The scheduled methods that one instance can run at present. Instances may have different jobs, as during a rollout.
+ * So each instance publishes its offer as text in a shared map, and {@code JobPlacement} moves a leadership to an
+ * instance that can run the jobs. Immutable.
+ */
 public record JobOffer(Set<Item> items) {
     public static final JobOffer NONE = new JobOffer(Set.of());
 
-    /** One job. An empty leadership is that of the group. */
+    /** One job, with the name of its leadership. The empty name means the leadership of the group. */
     public record Item(String leadership, String id) {}
 
-    /** The ids of the jobs, by their leadership. */
+    /** Returns the ids of the jobs, by the name of their leadership. */
     public Map<String, Set<String>> byLeadership() {
         return items.stream()
                 .collect(Collectors.groupingBy(Item::leadership, Collectors.mapping(Item::id, Collectors.toSet())));
     }
 
-    /** A line for each job: its leadership and its id, as in the query of a URL. */
+    /** Returns one line {@code leadership=id} for each job. Both parts are URL-encoded. */
     public String encode() {
         return items.stream()
                 .map(item -> URLEncoder.encode(item.leadership, UTF_8) + "=" + URLEncoder.encode(item.id, UTF_8))
@@ -30,7 +34,7 @@ public record JobOffer(Set<Item> items) {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Leaves out lines of another form, which a later release may add. */
+    /** Parses an offer. Ignores lines of another form, which a later release may add. */
     public static JobOffer decode(String text) {
         return new JobOffer(text.lines().flatMap(JobOffer::item).collect(Collectors.toUnmodifiableSet()));
     }

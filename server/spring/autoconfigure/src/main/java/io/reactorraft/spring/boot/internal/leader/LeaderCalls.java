@@ -12,17 +12,32 @@ import reactor.core.publisher.Sinks;
 import reactor.util.context.ContextView;
 
 /**
- * Counts the calls of {@link io.reactorraft.spring.LeaderOnly} methods that run under one leadership. A planned stop or handover takes no
- * new ones, and waits for these. What they call themselves goes on, so none ends half done. Thread-safe.
+ * Counts the running calls of {@link io.reactorraft.spring.LeaderOnly} methods under one leadership, and refuses new
+ * calls during a shutdown or a planned handover. These wait for the running calls, so that the next leader does not
+ * begin beside them.
+ *
+ * <p>Nested calls, which a running call makes, are still accepted, or the outer call would end half done. A stream may
+ * never end, so it is cancelled when calls are refused. {@link LeaderGuards} has one counter for each leadership.
+ * Thread-safe.
  */
 public final class LeaderCalls {
+    /** How long a handover waits for a gap between the calls before it holds new runs of jobs back. */
     static final Duration BEFORE_FIRST_HOLD = Duration.ofSeconds(2);
-    static final Duration MAX_HOLD = Duration.ofSeconds(20);
-    static final Duration BETWEEN_HOLDS = Duration.ofMinutes(2);
-    private static final Duration LOOK = Duration.ofMillis(50);
 
+    /** How long new runs are held back at a time, so that one long call does not stop all jobs. */
+    static final Duration MAX_HOLD = Duration.ofSeconds(20);
+
+    /** How long the jobs run freely after a hold that has led to no gap. */
+    static final Duration BETWEEN_HOLDS = Duration.ofMinutes(2);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    /** Is set while the thread executes a call. The counters of all leaderships share this variable. */
     private final ThreadLocal<Boolean> inside;
+
+    /** The number of waiting handovers that hold new runs back. A hold refuses no ordinary call. */
     private final AtomicInteger holds = new AtomicInteger();
+
     private final Sinks.Empty<Void> closing = Sinks.empty();
     private final Sinks.Empty<Void> overdue = Sinks.empty();
     private final Sinks.Many<Boolean> taking = Sinks.many().replay().latestOrDefault(true);
@@ -30,10 +45,13 @@ public final class LeaderCalls {
     private Sinks.@Nullable Empty<Void> idle;
     private volatile boolean isOverdue;
     private volatile boolean isCalledDirectly;
+
+    /** The number of calls that have begun and not ended, including streams and the runs of jobs. */
     private int running;
+
     private int streams;
 
-    /** The handovers that are under way, and one for a stop. */
+    /** The number of reasons to refuse calls: one for each handover under way, and one for a shutdown. */
     private int refusals;
 
     public LeaderCalls() {
@@ -44,31 +62,32 @@ public final class LeaderCalls {
         this.inside = inside;
     }
 
-    /** Counts the calls under another leadership. What is part of a call under one of them is also part of it for the others. */
-    LeaderCalls besides() {
+    /** Returns a new counter that recognizes the same nested calls, also across leaderships. */
+    LeaderCalls forAnotherLeadership() {
         return new LeaderCalls(inside);
     }
 
-    /** Whether the call may begin. Then {@link #end} has to follow. */
+    /** Counts a call, and returns true, if the call may begin. The caller must then call {@link #end}. */
     boolean begin(ContextView context) {
         expectDirectCalls();
         return begin(isInside(context));
     }
 
-    /** The same for the run of a firing, which stays due otherwise. */
+    /** Counts the run of a job, and returns true, if the run may begin. Otherwise its firing stays due. */
     public boolean beginRun() {
         return holds.get() == 0 && begin(false);
     }
 
-    private synchronized boolean begin(boolean isPart) {
-        if (refusals > 0 && (!isPart || running == 0)) { // after the last call, the leadership is being given up
+    private synchronized boolean begin(boolean isNested) {
+        // Even a nested call is refused once the last call has ended, since the leadership is then being given up.
+        if (refusals > 0 && (!isNested || running == 0)) {
             return false;
         }
         running++;
         return true;
     }
 
-    /** Whether this is part of a call that runs, on this thread or in this subscription. */
+    /** Returns whether this thread, or the subscription with this context, belongs to a running call. */
     public boolean isInside(ContextView context) {
         return inside.get() != null || context.hasKey(LeaderCalls.class);
     }
@@ -86,7 +105,7 @@ public final class LeaderCalls {
         }
     }
 
-    /** Runs the method itself, so that what it calls counts as a part of it. */
+    /** Runs the method with this thread marked, so that the calls which the method makes count as nested. */
     @Nullable
     Object run(Callable<@Nullable Object> method) throws Exception {
         Boolean before = inside.get();
@@ -100,17 +119,19 @@ public final class LeaderCalls {
         }
     }
 
-    /** Completes when calls are refused, now or next. A stream ends then, since it may have no end of its own. */
+    /** Completes as soon as calls are refused. Streams are cancelled then, since they may never end by themselves. */
     synchronized Mono<Void> refusing() {
         return refusing.asMono();
     }
 
-    /** False during a handover, and from a stop on. */
+    /** Returns whether new calls are accepted. They are not during a handover, or once a shutdown has begun. */
     public synchronized boolean takesCalls() {
         return refusals == 0;
     }
 
-    /** Whether calls are taken: now, then at each change. Signals under this object's monitor. */
+    /**
+     * Emits whether calls are accepted, at once and at each change. Changes are emitted under this object's monitor.
+     */
     public Flux<Boolean> taking() {
         return taking.asFlux();
     }
@@ -120,7 +141,7 @@ public final class LeaderCalls {
         return closing.asMono();
     }
 
-    /** Completes when the shutdown waits no longer. Every publisher ends then. */
+    /** Completes when the shutdown stops waiting for calls. Every publisher is cancelled then. */
     public Mono<Void> overdue() {
         return overdue.asMono();
     }
@@ -145,7 +166,7 @@ public final class LeaderCalls {
         return idle.asMono();
     }
 
-    /** Takes no calls until {@link #resume}. */
+    /** Refuses new calls until {@link #resume}, and cancels the streams. */
     void refuse() {
         Sinks.Empty<Void> streams;
         synchronized (this) {
@@ -164,20 +185,21 @@ public final class LeaderCalls {
         }
     }
 
-    /** A call that may have no end of its own begins, with 1, or ends, with -1. */
+    /** Counts the beginning of a stream with 1, and its end with -1. */
     synchronized void countStreams(int change) {
         streams += change;
     }
 
     /**
-     * Waits for a moment at which only streams run, and skips no call meanwhile. Then it ends the streams, and takes no calls until
-     * {@code change} has ended. Runs may follow one another without a gap, so their claims are held back now and then.
+     * Makes a change of the leadership in a gap between calls. It waits until only streams run, and skips no call
+     * meanwhile. Then it cancels the streams, and refuses calls until {@code change} has ended. The runs of jobs may
+     * follow one another without a gap, so they are held back from time to time.
      */
     Mono<Void> between(Mono<Void> change) {
         return Mono.firstWithSignal(
                         idle(),
-                        Flux.interval(LOOK)
-                                .filter(look -> hasOnlyStreams())
+                        Flux.interval(POLL_INTERVAL)
+                                .filter(tick -> hasOnlyStreams())
                                 .next()
                                 .then(),
                         holdNowAndThen(() -> true))
@@ -190,7 +212,7 @@ public final class LeaderCalls {
                         LeaderCalls::resume));
     }
 
-    /** As {@link #between}, and waits for streams, too. So it ends no call. */
+    /** Works like {@link #between}, but also waits for the streams to end, and so cancels nothing. */
     Mono<Void> whenIdle(Mono<Void> change) {
         Mono<Boolean> ifStillIdle =
                 Mono.using(this::refuseIfIdle, refuses -> refuses ? change.thenReturn(true) : Mono.empty(), refuses -> {
@@ -212,7 +234,10 @@ public final class LeaderCalls {
         return isIdle;
     }
 
-    /** Never completes. A hold that cannot lead to a moment without calls would only delay the runs. */
+    /**
+     * Holds new runs back from time to time, and never completes. A hold is left out if it cannot lead to a gap, since
+     * it would only delay the runs.
+     */
     private Mono<Void> holdNowAndThen(BooleanSupplier mayHelp) {
         Mono<Long> hold =
                 Mono.using(holds::incrementAndGet, count -> Mono.delay(MAX_HOLD), count -> holds.decrementAndGet());
@@ -231,7 +256,10 @@ public final class LeaderCalls {
         return running == streams;
     }
 
-    /** The application has a method without a schedule, or has called one with a schedule. */
+    /**
+     * Notes that the application may call methods itself: it has a method without a schedule, or a call has come that
+     * is no claimed run. A handover that can wait then waits for the application's runners.
+     */
     void expectDirectCalls() {
         isCalledDirectly = true;
     }
@@ -244,7 +272,7 @@ public final class LeaderCalls {
         return isOverdue;
     }
 
-    /** Takes no more calls. */
+    /** Refuses new calls for good. */
     public void close() {
         refuse();
         closing.tryEmitEmpty();

@@ -19,10 +19,18 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
-/** The leaderships that {@link LeaderOnly} methods need, and the calls that run under each. This instance stands for those with a name. */
+/**
+ * The registry of all leaderships that {@link LeaderOnly} methods need, with one guard for the group's leadership and
+ * one for each name. {@link LeaderOnlyInterceptor} looks the guard up at each call.
+ *
+ * <p>The rest of the starter controls all leader-only work through this class. The start begins the campaigns for the
+ * named leaderships. A shutdown or a handover waits here for running calls, so that they do not overlap with the calls
+ * of the next leader. {@code JobPlacement} reads which jobs this instance can run. Thread-safe.
+ */
 public final class LeaderGuards {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderGuards.class);
 
+    /** The listener by which {@link #skips} observes the calls on its own thread. */
     private static final ThreadLocal<CallListener> WATCHER = new ThreadLocal<>();
 
     private final LeadershipNames names;
@@ -30,54 +38,70 @@ public final class LeaderGuards {
     private final Guard group;
     private final Map<String, Guard> named = new ConcurrentHashMap<>();
     private final LeaderCalls ofRuntimeJobs;
+
+    /** The jobs that this instance can run, with one key for each subscription to {@link #offering}. */
     private final Map<Object, JobOffer.Item> runnable = new ConcurrentHashMap<>();
 
     private final Sinks.One<Mono<Void>> readiness = Sinks.one();
+
+    /** The ends of the remembered jobs, for which a shutdown waits. */
     private final Set<Mono<Void>> jobs = ConcurrentHashMap.newKeySet();
+
     private volatile CallListener listener = (method, runs) -> {};
-    private volatile Mono<Void> farewell = Mono.empty();
+    private volatile Mono<Void> workAtClose = Mono.empty();
     private volatile Predicate<String> hasTheJobs = instance -> true;
     private State state = State.WAITING;
 
     private enum State {
         WAITING,
-        STANDING,
+        CAMPAIGNING,
         LEFT
     }
 
-    /** {@code standing}: null for the leadership of the group. */
+    /**
+     * One leadership, and the calls that run under it.
+     *
+     * @param standing controls the campaign for a named leadership, and is null for the leadership of the group
+     */
     public record Guard(
             RequiredLeadership leadership,
             LeaderCalls calls,
             @Nullable NamedStanding standing) {
 
-        /** Work that has lost its leadership holds nobody up. */
+        /** Completes once no call runs, or at once if this instance does not hold the leadership anyway. */
         Mono<Void> callsEnded() {
             return leadership.isHeld() ? calls.idle() : Mono.empty();
         }
     }
 
-    /** @param library for leaderships with a name; null: the application does not have it */
+    /**
+     * Creates the guard of the group's leadership. The guard of a name is created at its first use.
+     *
+     * @param library supplies the named leaderships, or null if the application has no coordination
+     */
     LeaderGuards(RequiredLeadership group, LeadershipNames names, Supplier<@Nullable NamedLeaderships> library) {
         this.names = names;
         this.library = library;
         this.group = new Guard(group, new LeaderCalls(), null);
-        this.ofRuntimeJobs = this.group.calls.besides();
+        this.ofRuntimeJobs = this.group.calls.forAnotherLeadership();
     }
 
-    /** For the text in the annotation. An empty name stands for the group. */
+    /** Returns the guard for the unresolved name in an annotation. The empty name means the group's leadership. */
     public Guard of(String text) {
         String name = names.of(text);
         Guard known = name.isEmpty() ? group : named.get(name);
         return known == null ? add(name) : known;
     }
 
-    /** The name of the leadership, for the text in the annotation. Empty: that of the group. */
+    /** Resolves the placeholders and expressions in the name that an annotation gives. */
     public String nameOf(String text) {
         return names.of(text);
     }
 
-    /** A remembered job may stand for the named leadership from now on. Other calls go by {@code movable}. */
+    /**
+     * Notes that a remembered job uses this named leadership, which the coordination may therefore move. Ordinary calls
+     * use {@code movable} from then on, which pins the leadership during a call.
+     */
     public Guard addJob(String text, RequiredLeadership movable) {
         Guard before = of(text);
         Guard shared = new Guard(movable, before.calls, before.standing);
@@ -85,12 +109,15 @@ public final class LeaderGuards {
         return shared;
     }
 
-    /** The runs of jobs that are made at run time. They have no guard, but a shutdown ends them as it ends calls. */
+    /**
+     * Returns the counter for the runs of jobs that are made at run time. These runs have no guard, but a shutdown ends
+     * them as it ends calls.
+     */
     public LeaderCalls ofRuntimeJobs() {
         return ofRuntimeJobs;
     }
 
-    /** While subscribed, this instance can run the job. */
+    /** Includes the job in this instance's {@link #offer} for as long as the result is subscribed to. */
     public Mono<Void> offering(JobOffer.Item job) {
         return Mono.using(
                 Object::new,
@@ -101,28 +128,31 @@ public final class LeaderGuards {
                 runnable::remove);
     }
 
-    /** What this instance can run now. */
+    /** Returns the jobs that this instance can run at present. */
     public JobOffer offer() {
         return isClosed() ? JobOffer.NONE : new JobOffer(Set.copyOf(runnable.values()));
     }
 
-    /** For these names, another instance can run all that this one can, and more. */
+    /**
+     * Sets the names under which another instance can run all jobs of this instance and at least one more. This
+     * instance yields these leaderships.
+     */
     public void outrank(Set<String> leaderships) {
         named.forEach((name, guard) -> Objects.requireNonNull(guard.standing).outrank(leaderships.contains(name)));
     }
 
-    /** Whether this instance has the leadership; empty: that of the group. */
+    /** Returns whether this instance holds the leadership. The empty name means the group's leadership. */
     public boolean holds(String name) {
         Guard guard = name.isEmpty() ? group : named.get(name);
         return guard != null && guard.leadership.isHeld();
     }
 
-    /** Whether the shutdown has begun. */
+    /** Returns whether the shutdown has begun. */
     public synchronized boolean isClosed() {
         return state == State.LEFT;
     }
 
-    /** Jobs wait for this signal. Without a call before {@link #stand}, they wait for nothing. */
+    /** Makes jobs wait for this signal. Has no effect after {@link #stand}. */
     public void readyAfter(Mono<Void> signal) {
         readiness.tryEmitValue(signal);
     }
@@ -132,13 +162,13 @@ public final class LeaderGuards {
         return readiness.asMono().flatMap(signal -> signal);
     }
 
-    /** A shutdown waits for a remembered job, too, until the outcome of its last run is recorded. */
+    /** Makes a shutdown wait for a remembered job, until the outcome of the job's last run is recorded. */
     public void awaitAtShutdown(Mono<Void> jobEnded) {
         jobs.add(jobEnded);
         jobEnded.doFinally(signal -> jobs.remove(jobEnded)).subscribe();
     }
 
-    /** Notes a method of the application. Refuses a name that has no effect in this application. */
+    /** Registers a marked method with its guard. Throws if the method's leadership cannot work in this application. */
     void require(MarkedMethod marked, boolean isSwitchedOn) {
         Guard guard = require(marked.annotation().value(), marked.method());
         NamedStanding standing = guard.standing;
@@ -169,7 +199,7 @@ public final class LeaderGuards {
                             + " reactor-raft.jobs.memory=true, or add the library to the dependencies of the application");
         }
         NamedLeaderships.Candidate candidate = all.candidate(name);
-        LeaderCalls calls = group.calls.besides();
+        LeaderCalls calls = group.calls.forAnotherLeadership();
         return addOnce(
                 name, new Guard(candidate, calls, new NamedStanding(candidate, change -> between(calls, change))));
     }
@@ -179,7 +209,7 @@ public final class LeaderGuards {
         if (known != null) {
             return known;
         }
-        if (state == State.STANDING && added.standing != null) {
+        if (state == State.CAMPAIGNING && added.standing != null) {
             added.standing.start();
         }
         if (state == State.LEFT) {
@@ -188,21 +218,22 @@ public final class LeaderGuards {
         return added;
     }
 
-    /** The application is about to start its jobs. */
+    /** Begins the campaigns for all named leaderships. Called when the application is about to start its jobs. */
     public synchronized void stand() {
-        state = State.STANDING;
+        state = State.CAMPAIGNING;
         readyAfter(Mono.empty());
         standings().forEach(NamedStanding::start);
     }
 
-    /** Completes once each leadership with a name has an instance that leads. */
+    /** Completes once each named leadership has a holder. */
     public Mono<Void> decided() {
         return Mono.when(
                 standings().stream().map(each -> each.candidate().decided()).toList());
     }
 
     /**
-     * Takes no more calls, and gives each leadership with a name up once its own calls have ended.
+     * Begins the shutdown, and refuses all new calls. Each named leadership is given up as soon as its own calls have
+     * ended, so that one long call does not stop the jobs of other names.
      *
      * @return completes once the calls under the leadership of the group have ended
      */
@@ -221,16 +252,19 @@ public final class LeaderGuards {
                         .subscribe();
             }
         }
-        return group.callsEnded().and(farewell);
+        return group.callsEnded().and(workAtClose);
     }
 
-    /** After {@link #close}: completes once the calls under all leaderships have ended. */
+    /**
+     * Completes once the calls under all leaderships, and all remembered jobs, have ended. Call {@link #close} first.
+     */
     public Mono<Void> callsEnded() {
         return Mono.when(all().stream().map(Guard::callsEnded).toList()).and(Mono.when(List.copyOf(jobs)));
     }
 
     /**
-     * For a planned handover of the group's leadership. Takes no calls under that leadership until {@code over} has ended.
+     * Prepares a planned handover of the group's leadership, by refusing the calls under that leadership until
+     * {@code over} has ended.
      *
      * @return completes once the running calls have ended, or after the limit
      */
@@ -242,7 +276,7 @@ public final class LeaderGuards {
         });
     }
 
-    /** Subscribes to a handover that can wait, at a moment at which it breaks no call under the group's leadership off. */
+    /** Starts a handover of the group's leadership in a gap between calls: see {@link LeaderCalls#between}. */
     public Mono<Void> betweenGroupCalls(Mono<Void> handover) {
         return between(group.calls, handover);
     }
@@ -251,32 +285,40 @@ public final class LeaderGuards {
         return afterRunners(calls).then(calls.between(handover));
     }
 
-    /** The runners of the other instances have skipped their calls. So those of this instance must still find the leadership. */
+    /**
+     * Waits for this instance's runners, if they may call leader-only methods. The runners of the other instances have
+     * skipped these calls, so after an early handover no instance would make them.
+     */
     private Mono<Void> afterRunners(LeaderCalls calls) {
         return Mono.defer(() -> calls.isCalledDirectly() ? ready() : Mono.empty());
     }
 
     /**
-     * Subscribes to a handover for a priority once no call runs under the group's leadership, however long that takes. Declines a
-     * successor that lacks one of this instance's jobs: the job would not run, or would fetch the leadership back.
+     * Starts a handover to an instance with a higher priority once no call runs under the group's leadership, however
+     * long that takes. Declines a successor that lacks one of this instance's jobs, because that job would either not
+     * run or fetch the leadership back.
      */
-    public Mono<Void> whenNoGroupCallRuns(String heir, Mono<Void> handover) {
-        Mono<Void> stillDue = Mono.defer(() -> hasTheJobs.test(heir) ? handover : Mono.empty());
-        return hasTheJobs.test(heir) ? afterRunners(group.calls).then(group.calls.whenIdle(stillDue)) : Mono.empty();
+    public Mono<Void> whenNoGroupCallRuns(String successor, Mono<Void> handover) {
+        Mono<Void> stillDue = Mono.defer(() -> hasTheJobs.test(successor) ? handover : Mono.empty());
+        return hasTheJobs.test(successor) ? afterRunners(group.calls).then(group.calls.whenIdle(stillDue)) : Mono.empty();
     }
 
-    /** Says whether an instance can run all of this instance's jobs that need the group's leadership. */
+    /** Sets the test of whether an instance can run all of this instance's jobs that need the group's leadership. */
     public void judgeSuccessorsBy(Predicate<String> canRunTheJobs) {
         hasTheJobs = canRunTheJobs;
     }
 
-    /** A shutdown begins with this, and hands the group's leadership over afterwards. It limits its own time, and never fails. */
+    /**
+     * Sets work that a shutdown does before it hands the group's leadership over. The work must limit its own time, and
+     * must never fail.
+     */
     public void atClose(Mono<Void> work) {
-        farewell = work;
+        workAtClose = work;
     }
 
     /**
-     * For a membership that has ended, with all its leaderships. The next group knows nothing of the calls that still run here.
+     * Waits for the calls of a membership that has ended. The next group knows nothing of the calls that still run
+     * here, and would let another instance begin beside them.
      *
      * @return completes once publishers are cancelled and other methods have returned, or after the limit
      */
@@ -299,7 +341,7 @@ public final class LeaderGuards {
         listener = calls;
     }
 
-    /** A guard has let a call run, or has skipped it. */
+    /** Reports to the listeners that a call was let through or skipped. */
     public void called(Method method, boolean runs) {
         listener.called(method, runs);
         CallListener watcher = WATCHER.get();
@@ -308,7 +350,7 @@ public final class LeaderGuards {
         }
     }
 
-    /** Runs the task, and answers whether a guard has skipped its call of the method. */
+    /** Runs the task, and returns whether a guard has skipped the task's call of the method. */
     public boolean skips(Method method, Runnable task) {
         AtomicReference<@Nullable Boolean> ran = new AtomicReference<>();
         WATCHER.set((called, runs) -> {
@@ -324,7 +366,7 @@ public final class LeaderGuards {
         return Boolean.FALSE.equals(ran.get());
     }
 
-    /** Whether this thread runs a call. */
+    /** Returns whether this thread executes a leader-only call. */
     public boolean isInsideACall() {
         return group.calls.isInside(Context.empty());
     }

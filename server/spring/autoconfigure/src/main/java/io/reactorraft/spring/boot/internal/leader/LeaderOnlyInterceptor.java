@@ -20,7 +20,14 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
-/** Calls a {@link LeaderOnly} method where this instance leads, and does nothing elsewhere. */
+/**
+ * Intercepts each call of a {@link LeaderOnly} method in the bean's proxy. If this instance holds the leadership and is
+ * not giving it up, the method runs, and {@link LeaderCalls} counts the call so that a handover can wait for it.
+ * Otherwise the call returns an empty result. A {@link ClaimedRun} always passes.
+ *
+ * <p>An ordinary method is checked once, on the caller's thread, and runs to its end. A method that returns a publisher
+ * is checked at each subscription, and its publisher is cancelled when the leadership is lost.
+ */
 final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final LeaderOnlyMethods methods;
     private final LeaderGuards guards;
@@ -61,13 +68,13 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                 end.run();
             }
         }
-        // The method may say Object, for instance, and return a publisher.
+        // A method may declare a wider type, such as Object, and still return a publisher that needs the guard.
         ReactiveAdapter hidden = value instanceof Publisher<?> ? LeaderOnlyMethods.adapter(value.getClass()) : null;
         Object publisher = value;
         return hidden == null ? value : whileLeading(name, method, true, hidden, () -> hidden.toPublisher(publisher));
     }
 
-    /** Answers what ends the call. Null: the call must not begin. */
+    /** Begins a call, and returns the action that ends the call. Returns null if the call must be skipped. */
     private static @Nullable Runnable begin(Guard guard) {
         Disposable held = guard.leadership().hold();
         if (held == null) {
@@ -83,7 +90,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         };
     }
 
-    /** As the callers of the method expect it: an Error or a checked exception of its own stays what it is. */
+    /** Calls the method. Errors and checked exceptions are not wrapped, since the callers expect them as they are. */
     private static @Nullable Object proceed(MethodInvocation call) throws Exception {
         try {
             return call.proceed();
@@ -94,6 +101,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
     }
 
+    /** Returns the result of a skipped call. */
     private static @Nullable Object nothing(Class<?> result) {
         if (result == Optional.class) {
             return Optional.empty();
@@ -104,9 +112,11 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
 
     /**
-     * The guard is asked for at each subscription: Spring calls scheduled methods with publishers when it makes their beans.
+     * Returns a publisher that runs the work only while this instance leads. The guard is looked up at each
+     * subscription, because Spring calls a scheduled method that returns a publisher while it is still creating the
+     * bean.
      *
-     * @param wasCalled whether the method has been called, and counted
+     * @param wasCalled whether the method has already been called, and that call was reported
      */
     private Object whileLeading(
             String name, Method method, boolean wasCalled, ReactiveAdapter adapter, Callable<Publisher<?>> work) {
@@ -136,6 +146,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         return adapter.fromPublisher(adapter.isMultiValue() ? guarded : guarded.singleOrEmpty());
     }
 
+    /**
+     * Runs the publisher of a counted call. A stream is cancelled as soon as a handover or a shutdown begins. Any other
+     * publisher may go on until the leadership is lost or the shutdown stops waiting.
+     */
     private static Flux<Object> begun(
             LeaderCalls calls, UnaryOperator<Flux<Object>> untilLoss, Flux<Object> work, boolean mayBeEndless) {
         Mono<Void> shutdown = mayBeEndless ? calls.refusing() : calls.overdue();

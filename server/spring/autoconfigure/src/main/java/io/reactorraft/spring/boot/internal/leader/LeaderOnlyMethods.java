@@ -38,18 +38,22 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Finds the methods that {@link LeaderOnly} marks. One that a proxy cannot guard would run on every instance, or never, and nobody would
- * notice: it is refused.
+ * Finds and validates the methods to which {@link LeaderOnly} applies, and is the pointcut of
+ * {@link LeaderOnlyProcessor}. A method that a proxy cannot guard would silently run on every instance, or never. So
+ * such a method fails the start, with a message that says what to change. Thread-safe.
  */
 public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyMethods.class);
     private static final String COROUTINES_BRIDGE = "kotlinx.coroutines.reactor.MonoKt";
     private static final String FLOW = "kotlinx.coroutines.flow.Flow";
 
-    /** Such a method answers for a failure, on whichever instance. */
+    /** The annotation on a class leaves exception handlers out, since they must handle failures on every instance. */
     private static final String EXCEPTION_HANDLER = "org.springframework.web.bind.annotation.ExceptionHandler";
 
-    /** The listeners of Kafka, RabbitMQ and JMS have the first of these, too. */
+    /**
+     * The annotations of handlers whose framework takes a skipped call for a success. The listeners of Kafka, RabbitMQ
+     * and JMS have {@code MessageMapping} as a meta-annotation.
+     */
     private static final List<String> HANDLER_ANNOTATIONS = List.of(
             "org.springframework.messaging.handler.annotation.MessageMapping",
             "org.springframework.graphql.data.method.annotation.SchemaMapping",
@@ -66,7 +70,7 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
         return isMarked(AopUtils.getMostSpecificMethod(method, type), type);
     }
 
-    /** Whether the class has such methods. Most have none, and are not looked at more closely. */
+    /** Returns whether the class has marked methods. The first call for a class also validates these methods. */
     boolean areIn(Class<?> type) {
         return !type.getName().startsWith("org.springframework.")
                 && known.computeIfAbsent(type, LeaderOnlyMethods::search);
@@ -79,7 +83,7 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                 : Set.of();
     }
 
-    /** The marked methods of the class. */
+    /** Returns the marked methods of the class. */
     List<MarkedMethod> in(Class<?> type) {
         return !areIn(type)
                 ? List.of()
@@ -89,13 +93,13 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                         .toList();
     }
 
-    /** The name that the method gives, or else its class. Empty: the leadership of the group. */
+    /** Returns the unresolved name of the method's leadership, which is empty for the group's leadership. */
     private static String nameFor(Method method, Class<?> type) {
         LeaderOnly marked = annotationOf(method, type);
         return marked == null ? "" : marked.value();
     }
 
-    /** The annotation of the method, or else that of its class. */
+    /** Returns the method's own annotation, or else that of its class. Returns null if the method is not marked. */
     public static @Nullable LeaderOnly annotationOf(Method method, Class<?> type) {
         LeaderOnly own = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
         return own != null || !isMarked(method, type)
@@ -103,7 +107,7 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                 : AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class);
     }
 
-    /** The name of the leadership that the called method needs. */
+    /** Returns the unresolved name of the leadership that the called method needs. */
     String nameFor(MethodInvocation call) {
         Object target = call.getThis();
         Class<?> type = target == null ? call.getMethod().getDeclaringClass() : target.getClass();
@@ -118,9 +122,10 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
             return false;
         }
         methods.forEach(method -> check(method, type));
-        // A class that is marked as a whole may call itself: whoever calls it from outside was judged.
+        // A class that is marked as a whole may call itself, since the call from outside has passed the guard.
         methods.removeIf(method -> !AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class));
-        for (String caller : SelfCalls.in(ClassUtils.getUserClass(type), methods)) { // it may do so on purpose
+        // A call past the proxy may be intended, so it causes only a warning.
+        for (String caller : SelfCalls.in(ClassUtils.getUserClass(type), methods)) {
             LOG.warn(
                     "{}.{} calls a @LeaderOnly method of the same object, past its proxy: that call also runs where this"
                             + " instance does not lead",
@@ -130,7 +135,7 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
         return true;
     }
 
-    /** On a class, the annotation holds for all that others can call. */
+    /** Returns whether the annotation applies. On a class, it applies to the methods that other classes can call. */
     private static boolean isMarked(Method method, Class<?> type) {
         int modifiers = method.getModifiers();
         return AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
@@ -145,7 +150,10 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                         && AnnotatedElementUtils.hasAnnotation(type, LeaderOnly.class));
     }
 
-    /** Whether a marked class has the method for itself, like {@code boolean isDue()}. No proxy could guard it. */
+    /**
+     * Returns whether this is a non-public helper that no proxy could guard, such as {@code boolean isDue()}. The
+     * annotation on a class leaves such a method out, instead of failing the start.
+     */
     private static boolean isHelper(Method method) {
         int modifiers = method.getModifiers();
         boolean isOpen = !Modifier.isFinal(modifiers) && !isPrimitive(method.getReturnType());
@@ -184,7 +192,10 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
         }
     }
 
-    /** Whether a framework other than the dispatcher of a controller turns the method's return into an answer or an acknowledgement. */
+    /**
+     * Returns whether a framework turns the method's return into a response or an acknowledgement. The handlers of
+     * controllers do not count, because their skipped calls get the status 503.
+     */
     private static boolean isAnsweredFor(Method method) {
         MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
         return HANDLER_ANNOTATIONS.stream().anyMatch(annotations::isPresent)
@@ -213,7 +224,7 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
         }
     }
 
-    /** On the object itself, not on its proxy. */
+    /** Returns whether this is a life-cycle callback, which Spring calls on the bean itself and not on the proxy. */
     private static boolean isCalledByTheContainer(Method method, Class<?> type) {
         String name = method.getName();
         MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
@@ -223,13 +234,16 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
                 || (name.equals("destroy") && DisposableBean.class.isAssignableFrom(type));
     }
 
-    /** The method of the class itself. A call by way of an interface with type parameters shows wider types. */
+    /** Returns the method as the bean's class declares it. A call through a generic interface shows wider types. */
     static Method methodOf(MethodInvocation call) {
         Object target = call.getThis();
         return target == null ? call.getMethod() : AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass());
     }
 
-    /** The type that an interceptor gets and gives. Spring's proxies turn a suspending function into a publisher, and back. */
+    /**
+     * Returns the result type that an interceptor sees. Spring's proxies turn a suspending function into a publisher,
+     * and back.
+     */
     public static Class<?> resultOf(Method method) {
         if (!isSuspending(method)) {
             return method.getReturnType();
@@ -241,7 +255,10 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
         return KotlinDetector.isSuspendingFunction(method);
     }
 
-    /** For publishers of all libraries that Spring knows. Null: results of this type are there when the method returns. */
+    /**
+     * Returns the adapter for a publisher type of any library that Spring knows. Returns null for all types whose work
+     * does not wait for a subscription, including futures.
+     */
     public static @Nullable ReactiveAdapter adapter(Class<?> result) {
         ReactiveAdapter adapter = result == Object.class || result == void.class
                 ? null

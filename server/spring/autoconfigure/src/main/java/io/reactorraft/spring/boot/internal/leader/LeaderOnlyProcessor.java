@@ -25,12 +25,16 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.util.ClassUtils;
 
 /**
- * Puts a proxy around each bean that has {@link LeaderOnly} methods. Once all beans are made, it checks that each has its proxy, and looks
- * at the classes of those that are made later.
+ * Puts a proxy with the {@link LeaderOnlyInterceptor} around each bean that has {@link LeaderOnly} methods, and owns
+ * the application's {@link LeaderGuards}.
+ *
+ * <p>Once all singletons exist, it fails the start if such a bean lacks its proxy, because the bean's methods would run
+ * on every instance. It also registers the leaderships that the methods need, including those of beans that will be
+ * created later. Runs on the threads that create beans.
  */
 public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements SmartInitializingSingleton {
-    /** The name of the bean {@code RememberedJobs}, which is there if the group remembers jobs. */
+    /** The name of the bean {@code RememberedJobs}, which exists only if the memory of jobs is switched on. */
     public static final String MEMORY = "raftRememberedJobs";
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyProcessor.class);
@@ -42,12 +46,15 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
     private transient @Nullable LeaderGuards guards;
     private transient @Nullable ConfigurableListableBeanFactory beans;
     private transient @Nullable EarlyProxies early;
+
+    /** Whether all singletons exist. A later bean registers its leaderships as soon as it is created. */
     private transient boolean isStarted;
 
     public LeaderOnlyProcessor() {
         setProxyTargetClass(true);
         setBeforeExistingAdvisors(true);
-        setOrder(LOWEST_PRECEDENCE - 1); // so that an @Async call is judged where it runs
+        // With this order, the leadership of an @Async call is checked on the thread that runs the method.
+        setOrder(LOWEST_PRECEDENCE - 1);
     }
 
     @Override
@@ -63,7 +70,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         advisor = new DefaultPointcutAdvisor(methods, new LeaderOnlyInterceptor(methods, created));
     }
 
-    /** Whether the class has a {@link LeaderOnly} method with a schedule. */
+    /** Returns whether the class has a {@link LeaderOnly} method with a schedule. */
     public static boolean hasJobs(Class<?> type) {
         return !type.getName().startsWith("org.springframework.")
                 && LeaderOnlyMethods.markedIn(type).stream()
@@ -72,7 +79,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
                                 .isEmpty());
     }
 
-    /** What the methods behind its proxies need. */
+    /** Returns the guards that all proxies of this processor share. */
     public LeaderGuards guards() {
         return Objects.requireNonNull(guards, "the container has yet to give the processor its beans");
     }
@@ -82,7 +89,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         return methods.areIn(type) && super.isEligible(type);
     }
 
-    /** Beans that refer to each other get each other before they are ready. */
+    /** Creates the proxy early for a bean in a circular reference: see {@link EarlyProxies}. */
     @Override
     public Object getEarlyBeanReference(Object bean, String name) {
         if (early == null || !methods.areIn(AopUtils.getTargetClass(bean))) {
@@ -143,7 +150,10 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         }
     }
 
-    /** The options of a class are meant for those of its methods that are jobs. */
+    /**
+     * Warns of job options on methods that are not remembered jobs. Options on a class are meant for the jobs of that
+     * class, so its other methods cause no warning if the class has a job.
+     */
     private static void warnOfOptionsWithoutEffect(BeanFactory all, List<MarkedMethod> marked) {
         boolean hasJobs = marked.stream().anyMatch(MarkedMethod::recurs);
         for (MarkedMethod each : marked) {
@@ -160,7 +170,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         }
     }
 
-    /** Not before all beans are there, since the leaderships need some. */
+    /** Registers the leaderships of a class. This must wait for the singletons, since named leaderships need beans. */
     private void requireNames(Class<?> type) {
         methods.in(type).forEach(marked -> guards().require(marked, isSwitchedOn(marked)));
     }
@@ -190,7 +200,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
         }
     }
 
-    /** A mock in the place of a bean does nothing anyway. */
+    /** Recognizes mocks, which do no work and need no proxy. This is a separate class because Mockito may be absent. */
     private static final class Mocks {
         static boolean contain(Object bean) {
             return org.mockito.Mockito.mockingDetails(bean).isMock();

@@ -5,8 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.util.StringValueResolver;
 
 /**
- * Resolves placeholders and expressions in the names of {@link io.reactorraft.spring.LeaderOnly}, as Spring does for {@code @Scheduled}.
- * Each name is resolved once: a job keeps its leadership if a property changes later.
+ * Resolves placeholders and expressions in the names of {@link io.reactorraft.spring.LeaderOnly}, as Spring does for
+ * {@code @Scheduled}. {@link LeaderGuards} asks at each call, but the first result is kept, so that a method keeps its
+ * leadership if a property changes later. Thread-safe.
  */
 final class LeadershipNames {
     private final StringValueResolver resolver;
@@ -16,7 +17,9 @@ final class LeadershipNames {
         this.resolver = resolver;
     }
 
-    /** The name of the leadership, for the text in the annotation. Empty: the leadership of the group. */
+    /**
+     * Returns the name of the leadership for the text in an annotation. The empty name means the group's leadership.
+     */
     String of(String text) {
         String known = resolved.get(text);
         if (known != null) {

@@ -11,19 +11,26 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.StringValueResolver;
 
-/** What the annotations of a {@link LeaderOnly} method say of its schedules. Needs no class of the coordination. */
+/**
+ * A {@link LeaderOnly} method, with the facts that its annotations give about its schedules. The processors use these
+ * facts to decide whether the group can remember the method as a job, and to warn of options without an effect. This
+ * record uses no class of the coordination, which an application may lack.
+ *
+ * @param type the class of the bean
+ * @param annotation the method's own annotation, or else the annotation of the class
+ */
 public record MarkedMethod(Method method, Class<?> type, LeaderOnly annotation) {
     boolean hasSchedule() {
         return !schedules().isEmpty();
     }
 
-    /** Whether Spring makes a task of the method, if scheduling is enabled. */
+    /** Returns whether the method has a schedule that is not disabled by the cron expression "-". */
     boolean isSwitchedOn(StringValueResolver resolver) {
         return schedules().stream()
                 .anyMatch(each -> !Scheduled.CRON_DISABLED.equals(resolver.resolveStringValue(each.cron())));
     }
 
-    /** False for a one-time task. */
+    /** Returns whether the method has a cron expression, a fixed delay or a fixed rate, unlike a one-time task. */
     boolean recurs() {
         return schedules().stream()
                 .anyMatch(each -> each.fixedDelay() >= 0
@@ -31,13 +38,16 @@ public record MarkedMethod(Method method, Class<?> type, LeaderOnly annotation) 
                         || !(each.cron() + each.fixedDelayString() + each.fixedRateString()).isEmpty());
     }
 
-    /** Such a method returns before its work has begun, so the end of its run cannot be seen. */
+    /**
+     * Returns whether the method is {@code @Async}. Such a method returns at once, so the end of its run cannot be
+     * seen.
+     */
     public boolean isAsync() {
         return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(Async.class)
                 || MergedAnnotations.from(type, SearchStrategy.TYPE_HIERARCHY).isPresent(Async.class);
     }
 
-    /** Whether the annotation asks for something that only a remembered job has. */
+    /** Returns whether the annotation sets an option that only a remembered job has. */
     boolean hasJobOptions() {
         return annotation.repeats() != 0
                 || annotation.retries() != 0
@@ -45,12 +55,12 @@ public record MarkedMethod(Method method, Class<?> type, LeaderOnly annotation) 
                         .isEmpty();
     }
 
-    /** False if the annotation is that of the class. */
+    /** Returns whether the annotation is on the method, and not only on its class. */
     boolean isMarkedItself() {
         return AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class);
     }
 
-    /** Null: a group with the memory remembers the method's jobs. */
+    /** Returns why even a group with the memory would not remember this method, or null if it would. */
     @Nullable
     String whyNotRemembered() {
         if (!recurs()) {

@@ -22,24 +22,44 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
-/** This instance as a candidate for one leadership with a name. */
+/**
+ * Campaigns for one named leadership through the coordination's {@link Election}. It knows whether this instance holds
+ * the leadership, and cancels the guarded publishers when the leadership is lost.
+ *
+ * <p>For {@code @LeaderOnly("name")}, {@link NamedStanding} decides whether to campaign, and this class carries the
+ * decision out. The roles of Spring Integration use this class, too. Thread-safe.
+ */
 public final class NamedCandidate implements NamedLeaderships.Candidate {
-    /** Instances that find a leadership vacant all ask for it, and so wait for a moment. */
-    private static final Duration SERIOUS_WAIT = Duration.ofSeconds(1);
+    /**
+     * How long another instance must have waited before this instance yields to it. All instances ask for a vacant
+     * leadership, so a short wait does not show that an instance really wants the leadership.
+     */
+    private static final Duration CONTEST_DELAY = Duration.ofSeconds(1);
 
     private final Election election;
     private final Supplier<String> instance;
-    private final Consumer<Boolean> told;
+    private final Consumer<Boolean> onChange;
     private final Sinks.Empty<Void> hasLed = Sinks.empty();
     private final Candidate candidate;
     private final Disposable.Swap watching = Disposables.swap();
+
+    /** Says whether this instance should campaign at present. */
     private volatile BooleanSupplier wants = () -> false;
+
+    /** The latest grant, which may have ended, or null before the first grant. */
     private volatile @Nullable Term term;
 
-    /** The leadership from a grant until its loss. {@code over} completes on the thread that loses it, which waits for subscribers. */
+    /**
+     * The time from one grant of the leadership until its loss. This is not a Raft term.
+     *
+     * @param over completes at the loss. The thread that handles the loss waits for the subscribers
+     */
     public record Term(Grant grant, Sinks.Empty<Void> over) {
 
-        /** The work is cancelled on that thread. Its caller is told elsewhere, since other calls wait for the thread. */
+        /**
+         * Cancels the work at the loss, on the thread that handles the loss. The work's subscriber is completed on
+         * another thread, so that it does not delay the cancels of other calls.
+         */
         public Flux<Object> guard(Flux<Object> work) {
             return Flux.defer(() -> {
                 Disposable.Swap cancelling = Disposables.swap();
@@ -52,14 +72,14 @@ public final class NamedCandidate implements NamedLeaderships.Candidate {
     }
 
     /**
-     * Does nothing yet.
+     * Creates a candidate that does not campaign yet.
      *
-     * @param instance the id of this instance, which changes with each membership
-     * @param told is given true when this instance begins to lead, and then false when it ceases to; may block only for false,
-     *     and the leadership is given back after that
+     * @param instance supplies the id of this instance, which changes with each membership
+     * @param onChange receives true when this instance begins to lead, and false when it stops leading. It may block
+     *     only for false, and the leadership is given back after it has returned
      */
-    public NamedCandidate(String name, Election election, Supplier<String> instance, Consumer<Boolean> told) {
-        this.told = told;
+    public NamedCandidate(String name, Election election, Supplier<String> instance, Consumer<Boolean> onChange) {
+        this.onChange = onChange;
         this.candidate = new Candidate(name, Flux.defer(() -> election.whileLeader(this::lead)), Schedulers.parallel());
         this.election = election;
         this.instance = instance;
@@ -76,27 +96,31 @@ public final class NamedCandidate implements NamedLeaderships.Candidate {
         want(isUnwanted::get);
         Function<Boolean, Mono<Void>> set = now -> Mono.fromRunnable(() -> {
             isUnwanted.set(now);
-            follow();
+            applyWish();
         });
         Mono<Void> giveWay = OwnThreads.after(Mono.empty().hide()).then(set.apply(false));
         Flux<Void> untilWanted = Flux.defer(election::contested)
-                .switchMap(waits -> waits ? Mono.delay(SERIOUS_WAIT).then(afterCalls.apply(giveWay)) : set.apply(true));
+                .switchMap(waits -> waits ? Mono.delay(CONTEST_DELAY).then(afterCalls.apply(giveWay)) : set.apply(true));
+        // Campaign while the leadership is vacant. Keep it until another instance waits, and never wait for it.
         watching.update(election.leader()
                 .switchMap(leader -> leader.isEmpty()
                         ? set.apply(true)
                         : leader.get().equals(instance.get()) ? untilWanted : giveWay)
-                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, SERIOUS_WAIT))
+                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, CONTEST_DELAY))
                 .subscribe());
     }
 
     private void want(BooleanSupplier wish) {
         watching.update(null);
         wants = wish;
-        follow();
+        applyWish();
     }
 
-    /** A withdrawal may block, so no lock orders the callers. The last of them sees the last wish. */
-    private void follow() {
+    /**
+     * Campaigns or withdraws, as is wanted. A withdrawal may block, so no lock orders concurrent callers. Instead, each
+     * caller repeats its step until the wish has stayed the same.
+     */
+    private void applyWish() {
         boolean wanted;
         do {
             wanted = wants.getAsBoolean();
@@ -121,13 +145,13 @@ public final class NamedCandidate implements NamedLeaderships.Candidate {
         Term begun = new Term(grant, Sinks.empty());
         term = begun;
         hasLed.tryEmitEmpty();
-        told.accept(true);
+        onChange.accept(true);
         return begun;
     }
 
     private void end(Term ended) {
         ended.over.tryEmitEmpty();
-        told.accept(false);
+        onChange.accept(false);
     }
 
     @Override
@@ -157,13 +181,16 @@ public final class NamedCandidate implements NamedLeaderships.Candidate {
     @Override
     public @Nullable UnaryOperator<Flux<Object>> untilLoss() {
         Term now = current();
-        // The second watch is for a call whose cancel waits behind the slow cancel of another call.
+        // The poll ends a call whose cancel waits behind the slow cancel of another call.
         return now == null
                 ? null
                 : work -> now.guard(work).takeUntilOther(OwnThreads.afterLoss(() -> !now.equals(current())));
     }
 
-    /** By this instance's own clock, too: a process that stood still may not know yet that its time is over. */
+    /**
+     * Returns the present term, or null if this instance does not lead. The election also checks the grant by this
+     * instance's clock, because a process that was paused may not have been notified of the loss yet.
+     */
     private @Nullable Term current() {
         Term last = term;
         return last != null && election.grant().filter(last.grant::equals).isPresent() ? last : null;

@@ -6,24 +6,25 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Stands for leaderships with a name. The bean is there if the application has {@code reactor-raft-coordination}. Without it, nothing here
- * refers to the classes of that library.
+ * Creates the candidates for named leaderships, as in {@code @LeaderOnly("invoices")}. The bean exists only if the
+ * application has {@code reactor-raft-coordination}. This interface names no class of that library, so that
+ * {@link LeaderGuards} also works without the library. {@link NamedCandidate} implements the candidates.
  */
 public interface NamedLeaderships {
 
-    /** A leadership for which this instance does not stand yet. */
+    /** Returns a candidate for this leadership, which does not campaign yet. */
     Candidate candidate(String name);
 
     /** This instance as a candidate for one leadership. */
     interface Candidate extends RequiredLeadership {
 
-        /** Wants the leadership from now on, until {@link #withdraw}. */
+        /** Campaigns for the leadership until {@link #withdraw}. */
         void stand();
 
         /**
-         * Wants the leadership only while no other instance does, until {@link #stand} or {@link #withdraw}.
+         * Campaigns only while no other instance wants the leadership, until {@link #stand} or {@link #withdraw}.
          *
-         * @param afterCalls runs its argument once no call runs under the leadership
+         * @param afterCalls delays the withdrawal, which is its argument, until no call runs under the leadership
          */
         default void standIfUnwanted(Function<Mono<Void>, Mono<Void>> afterCalls) {
             stand();
@@ -34,15 +35,15 @@ public interface NamedLeaderships {
             return decided();
         }
 
-        /** Gives the leadership up, or the wish for it. Another instance can have it at once. */
+        /** Ends the campaign, and gives the leadership up if it is held. Another instance can have it at once. */
         void withdraw();
 
-        /** The id of the instance that leads: now, then at each change. */
+        /** Emits the id of the instance that leads, at once and at each change. */
         default Flux<Optional<String>> leader() {
             return Flux.just(Optional.empty());
         }
 
-        /** Completes once this instance leads, or another one does. */
+        /** Completes once any instance holds the leadership. */
         Mono<Void> decided();
     }
 }

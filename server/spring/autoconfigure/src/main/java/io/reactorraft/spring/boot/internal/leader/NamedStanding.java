@@ -6,8 +6,13 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Decides how this instance stands for one leadership with a name. An instance that cannot run the jobs of the name takes the leadership
- * only while no other instance wants it, so direct calls still work in a test, or in the runner of a lone instance. Thread-safe.
+ * Decides whether this instance campaigns for one named leadership: always, never, or only while no other instance
+ * wants the leadership. {@link LeaderGuards} and {@code RememberedJobs} supply the facts, and the candidate carries the
+ * decision out.
+ *
+ * <p>An instance that cannot run the jobs of the name must not keep the leadership from an instance that can. But it
+ * still takes a leadership that no other instance wants, so that direct calls work in a test, or in the
+ * {@code ApplicationRunner} of a single instance. Thread-safe.
  */
 public final class NamedStanding {
     private final NamedLeaderships.Candidate candidate;
@@ -19,7 +24,7 @@ public final class NamedStanding {
     private boolean hasSchedule;
     private boolean canRun;
     private boolean isOutranked;
-    private int standingJobs;
+    private int campaigningJobs;
 
     private enum Wish {
         NONE,
@@ -41,19 +46,19 @@ public final class NamedStanding {
         update();
     }
 
-    /** A method of this name has a schedule, switched on or not. */
+    /** Notes that a method of this name has a schedule, whether or not the schedule is switched on. */
     synchronized void addSchedule() {
         hasSchedule = true;
         update();
     }
 
-    /** A schedule is switched on, and the application is ready. */
+    /** Notes that this instance can run a job of this name: a schedule is switched on, and the application is ready. */
     synchronized void enable() {
         canRun = true;
         update();
     }
 
-    /** @param now whether another instance can run all that this one can under the name, and more */
+    /** Sets whether another instance can run all of this instance's jobs of this name, and at least one more. */
     synchronized void outrank(boolean now) {
         if (now != isOutranked) {
             isOutranked = now;
@@ -62,23 +67,26 @@ public final class NamedStanding {
         }
     }
 
-    /** Whether no other instance outranks this one: now, then at each change. */
+    /** Emits true while no other instance outranks this instance, at once and at each change. */
     public Flux<Boolean> fit() {
         return fit.asFlux();
     }
 
-    /** While subscribed, a remembered job stands in this one's place, so that the group can move the leadership. */
+    /**
+     * Leaves the campaign to a remembered job for as long as the result is subscribed to. The coordination can move a
+     * leadership to spread the jobs only if jobs alone campaign for it.
+     */
     public Mono<Void> leaveToJob() {
         return Mono.using(() -> countJobs(1), count -> Mono.never(), count -> countJobs(-1));
     }
 
     private synchronized int countJobs(int change) {
-        standingJobs += change;
+        campaigningJobs += change;
         update();
-        return standingJobs;
+        return campaigningJobs;
     }
 
-    /** Changes nothing from now on. The caller withdraws once the calls have ended. */
+    /** Freezes the decision at a shutdown. The caller withdraws the candidate once the running calls have ended. */
     synchronized void leave() {
         hasLeft = true;
     }
@@ -100,7 +108,7 @@ public final class NamedStanding {
         if (isOutranked) {
             return Wish.IF_UNWANTED;
         }
-        if (standingJobs > 0) {
+        if (campaigningJobs > 0) {
             return Wish.NONE;
         }
         return hasSchedule && !canRun ? Wish.IF_UNWANTED : Wish.ALWAYS;

@@ -5,14 +5,18 @@ import reactor.core.publisher.Flux;
 import reactor.util.context.ContextView;
 
 /**
- * One subscription to the publisher of a guarded method, for a caller that must know what came of it. The publisher completes alike if the
- * work was skipped, cancelled or done. The caller puts this object into the subscription's context. Thread-safe.
+ * Shows a caller whether the publisher of a guarded method was skipped, cancelled or done. The publisher completes
+ * normally in all three cases, but the web's {@code HandlerGuard} must not answer a request with a success unless the
+ * work was done.
+ *
+ * <p>The caller puts this object into the context of one subscription, and {@link LeaderOnlyInterceptor} records the
+ * progress in it. Thread-safe.
  */
 public final class ObservedCall {
     private final Method method;
     private volatile Outcome outcome = Outcome.SKIPPED;
 
-    /** How far the work has come. */
+    /** How far the work has come. If the publisher completes at {@code BEGUN}, the work was cancelled. */
     public enum Outcome {
         SKIPPED,
         BEGUN,
@@ -27,7 +31,9 @@ public final class ObservedCall {
         return outcome;
     }
 
-    /** The work, which reports to the observer of this method if the context has one. Calls that the work makes are not observed. */
+    /**
+     * Makes the work record its progress, if the context has an observer of this method. Nested calls are not observed.
+     */
     static Flux<Object> reporting(Flux<Object> work, Method called, boolean isMultiValue, ContextView context) {
         ObservedCall call = context.getOrDefault(ObservedCall.class, null);
         if (call == null || !call.method.getName().equals(called.getName())) {

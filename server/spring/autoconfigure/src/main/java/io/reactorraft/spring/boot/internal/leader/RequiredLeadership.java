@@ -6,18 +6,28 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 
-/** What an instance needs to run a {@link io.reactorraft.spring.LeaderOnly} method: the leadership of the group, or one with a name. */
+/**
+ * The leadership that an instance needs to run a {@link io.reactorraft.spring.LeaderOnly} method. Through this
+ * interface, {@link LeaderOnlyInterceptor} treats the group's leadership and named leaderships alike. It uses
+ * {@link #hold} for an ordinary method, and {@link #untilLoss} for a publisher. Any thread may call the methods.
+ */
 public interface RequiredLeadership {
 
-    /** Whether this instance has it now. */
+    /** Returns whether this instance holds the leadership at present. */
     boolean isHeld();
 
-    /** Keeps the group from moving the leadership elsewhere, until the result is disposed of. Null: this instance does not have it. */
+    /**
+     * Keeps the leadership from being moved to spread jobs, until the result is disposed of. The leadership can still
+     * be lost. Returns null if this instance does not hold the leadership.
+     */
     default @Nullable Disposable hold() {
         return isHeld() ? Disposables.single() : null;
     }
 
-    /** Lets work run until this instance loses what it has now. Then the work is cancelled and completes. Null: it has nothing. */
+    /**
+     * Returns an operator that cancels the work, and completes, when this instance loses its present leadership.
+     * Returns null if this instance does not hold the leadership.
+     */
     @Nullable
     UnaryOperator<Flux<Object>> untilLoss();
 }

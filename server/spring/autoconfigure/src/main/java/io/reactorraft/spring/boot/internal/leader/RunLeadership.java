@@ -11,20 +11,31 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * The group's leadership in one term, as the claimed run of a job needs it. A leader without its lease is a candidate in the same term, and
- * its run goes on: no other run can begin while the run's session lasts, and the end of that session cancels the run. Thread-safe.
+ * The group's leadership as the reactive run of a remembered job needs it. Unlike {@link GroupLeadership}, it outlasts
+ * a lapse of the group's lease in a database, so that a short outage of the database cancels no run. The run is still
+ * cancelled when this instance steps down.
+ *
+ * <p>A leader without its lease shows as a candidate in the same term. Its run may safely go on, because no other run
+ * can begin while the run's session lasts, and the end of that session cancels the run. {@code RememberedJobs} creates
+ * one object for each run. Thread-safe.
  */
 public final class RunLeadership implements RequiredLeadership {
     private final RaftLeadership leadership;
     private final long term;
-    private volatile boolean isOver; // work that outlasts the run has no session that would end it
+
+    /**
+     * Whether the run has ended. Work that outlasts the run needs the lease again, since no session would cancel it.
+     */
+    private volatile boolean isOver;
 
     private RunLeadership(RaftLeadership leadership, long term) {
         this.leadership = leadership;
         this.term = term;
     }
 
-    /** Lets a run that begins now go on until this instance steps down. Null: this instance does not lead. */
+    /**
+     * Returns an operator that cancels a new run when this instance steps down, or null if this instance does not lead.
+     */
     public static @Nullable UnaryOperator<Flux<Object>> ofNewRun(RaftLeadership leadership) {
         Leadership now = leadership.current();
         if (!now.leading()) {
@@ -36,7 +47,10 @@ public final class RunLeadership implements RequiredLeadership {
                 .contextWrite(context -> context.put(RunLeadership.class, own));
     }
 
-    /** What a publisher needs that a run may have called. If a lapsed lease ended that publisher, the run would succeed half done. */
+    /**
+     * Returns the run's leadership for a publisher that is nested in a run, and otherwise the guard's leadership. If a
+     * lapsed lease completed the nested publisher, the run would succeed with half of its work done.
+     */
     static RequiredLeadership orElse(ContextView context, RequiredLeadership ofTheGuard) {
         RunLeadership run = context.getOrDefault(RunLeadership.class, null);
         return run != null && ofTheGuard instanceof GroupLeadership && run.isHeld() && !run.isOver ? run : ofTheGuard;
@@ -56,12 +70,16 @@ public final class RunLeadership implements RequiredLeadership {
         return isHeld() ? this::guard : null;
     }
 
-    /** The status is looked at, too, because the thread that shows the changes may be busy. */
+    /**
+     * Cancels the work at the loss. It also polls the status, because the thread that emits the changes may be busy.
+     */
     private Flux<Object> guard(Flux<Object> work) {
         return work.takeUntilOther(loss()).takeUntilOther(OwnThreads.afterLoss(() -> !isHeld()));
     }
 
-    /** The first change is the one shown last, which may be from an earlier term. */
+    /**
+     * Emits at the loss. The stream first replays its latest change, which is no loss if it is from an earlier term.
+     */
     private Mono<?> loss() {
         return leadership
                 .changes()

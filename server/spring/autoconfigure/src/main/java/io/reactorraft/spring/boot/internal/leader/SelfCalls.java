@@ -16,8 +16,11 @@ import org.springframework.asm.Type;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds methods that call a guarded one on {@code this}, which does not pass the proxy. It looks for calls without arguments, as jobs are
- * called: the instruction before such a call names its object. Private methods may be a part of guarded work, and are left out.
+ * Scans the bytecode of a class for calls of a guarded method on {@code this}. Such a call bypasses the proxy and runs
+ * on every instance, so {@link LeaderOnlyMethods} warns of it at the start.
+ *
+ * <p>The scan finds only calls without arguments, such as the calls of jobs, because there the preceding instruction
+ * loads the receiver. It leaves private callers out, since they may be a part of guarded work.
  */
 final class SelfCalls extends ClassVisitor {
     private final String type;
@@ -33,7 +36,7 @@ final class SelfCalls extends ClassVisitor {
                 .collect(Collectors.toSet());
     }
 
-    /** The names of the methods that do so. */
+    /** Returns the names of the methods that make such a call. The result is empty if the class file cannot be read. */
     static Set<String> in(Class<?> type, Set<Method> guarded) {
         SelfCalls found = new SelfCalls(type, guarded);
         try (InputStream compiled = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
@@ -55,6 +58,8 @@ final class SelfCalls extends ClassVisitor {
 
     private final class Body extends MethodVisitor {
         private final String caller;
+
+        /** Whether the last visited instruction has loaded {@code this}. */
         private boolean isOnThis;
 
         Body(String caller) {
