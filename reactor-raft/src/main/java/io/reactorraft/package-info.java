@@ -1,8 +1,58 @@
 /**
- * Raft consensus for Project Reactor: the API. Start at {@link io.reactorraft.RaftNode}.
+ * The API of Reactor Raft, which is Raft consensus for Project Reactor. Begin with {@link io.reactorraft.RaftNode}.
  *
- * <p>The runtime lies below {@code io.reactorraft.internal}, and may change with any release. {@link io.reactorraft.RaftNodeBuilder}
- * is the door to it.
+ * <h2>Why the API looks like this</h2>
+ *
+ * <ul>
+ * <li><b>A node is one group.</b> Command and result types differ by group, so they belong to the node and not to each
+ *     call.
+ * <li><b>{@code apply} is synchronous.</b> Order and determinism come for free. A {@code Mono} would invite I/O.
+ * <li><b>{@code read} runs a query on the apply thread,</b> so the state needs no locks.
+ * <li><b>Exceptions are named by the caller's next step,</b> not by their cause.
+ * <li><b>{@code RaftConfig} is not a record,</b> because a new component would break callers.
+ * <li><b>Members have names, not numbers.</b> Numbers would need a second mapping on which all members agree. Where
+ *     names need an order, shorter ones come first: {@code n2} before {@code n10}.
+ * </ul>
+ *
+ * <h2>The packages of this module</h2>
+ *
+ * <ul>
+ * <li>{@code stream}: positions in the log, as a part of the API.
+ * <li>{@code spi}: the interfaces of the log, the snapshot store, the transport, the group store, metrics and tracing.
+ * <li>{@code replicated}: the state that the runtime keeps equal on all replicas, as a function of the log.
+ * <li>{@code core}: the Raft state machine. Messages and ticks go in, and a {@code Ready} comes out.
+ * <li>{@code quorum}: majorities, as pure arithmetic.
+ * <li>{@code proto}: the generated messages for the wire and the disk.
+ * </ul>
+ *
+ * <p>The runtime lies below {@code internal}, and may change with any release. {@link io.reactorraft.RaftNodeBuilder}
+ * and {@code LocalHost} are its entry points. Each package uses only the packages that are listed after it.
+ *
+ * <ul>
+ * <li>{@code discovery.node}: the node that outlives its groups, and runs one membership after another.
+ * <li>{@code discovery.record}: finding the group by its record in a database, and takeovers.
+ * <li>{@code discovery.list}: finding or bootstrapping the group by a list of instances, such as a DNS name.
+ * <li>{@code discovery}: the classes that both searches share.
+ * <li>{@code groupstore}: the lease, the claims and the saved state in a database.
+ * <li>{@code node}: the start, the stop, requests of peers, each turn of the loop, and the nodes of a host.
+ * <li>{@code bootstrap}: opening the log, bootstrapping or restoring a group, and forcing a new cluster.
+ * <li>{@code members}: joining, and changes of the members.
+ * <li>{@code peers}: refusing peers, and ending a node that does not belong to its group.
+ * <li>{@code status}: the status and the gauges.
+ * <li>{@code leadership}: the stream of leadership, leader-only work, handovers and priorities.
+ * <li>{@code proposal}: the way from a command to an entry, with limits, sessions, forwarding and versions.
+ * <li>{@code snapshot}: taking and sending snapshots, compaction, and backups.
+ * <li>{@code stream}: streams of committed commands, and their positions.
+ * <li>{@code read}: linearizable reads and leases.
+ * <li>{@code log}: writing to the log store, and the messages that wait for the fsync.
+ * <li>{@code apply}: applying entries, halting, skipping, restoring, and committing state on disk.
+ * <li>{@code state}: the state machines, and the view of the applied state.
+ * <li>{@code directory}: the current members.
+ * <li>{@code context}: settings, services and the life cycle.
+ * <li>{@code loop}: the run loop that owns the core.
+ * <li>{@code threads}: threads and serial queues.
+ * <li>{@code standalone}: the log and the snapshots of a group of one, in memory.
+ * </ul>
  */
 @NullMarked
 package io.reactorraft;

@@ -1,5 +1,6 @@
 /**
  * Pure arithmetic of quorums: what a majority, or two majorities at once, have voted for and acknowledged (§5, §6).
+ * Begin with {@code Quorum}.
  */
 @NullMarked
 package io.reactorraft.quorum;

@@ -1,4 +1,7 @@
-/** The door through which the test kit starts a node on threads and clocks of its own, which is why it stands here. */
+/**
+ * Lets the test kit start a node on threads and clocks of its own, for which these classes must be in the engine's
+ * package. Begin with {@code VirtualNode}.
+ */
 @NullMarked
 package io.reactorraft;
 

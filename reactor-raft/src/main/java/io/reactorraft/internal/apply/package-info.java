@@ -1,11 +1,32 @@
 /**
- * Applies committed entries in order, and answers the proposals and reads that wait for them. It also halts at a failed command,
- * skips it, restores snapshots, and commits the store of a {@code DiskStateMachine}.
+ * Applies committed entries in order, and answers the proposals and reads that wait for them. This package also halts
+ * at a failed command, skips that command, restores snapshots, and commits the store of a {@code DiskStateMachine}.
  *
- * <p><b>Threads.</b> The apply thread. The loop hands it work.
+ * <p>Begin with {@code Applier}, whose states are named in {@code ApplierStage}. {@code PendingProposal} and
+ * {@code PendingRead} are the callers that wait.
  *
- * <p><b>Shows.</b> {@code Applier}, whose named states are in {@code ApplierStage}. {@code PendingProposal} and {@code
- * PendingRead} are the callers that wait.
+ * <p><b>Threads.</b> The loop hands the work to the apply thread.
+ *
+ * <h2>A command that fails</h2>
+ *
+ * <p><b>The state machine halts alone.</b> If {@code apply} throws anything but {@code Rejected}, the node cannot know
+ * whether the entry or the process is to blame. Going on could make replicas differ. Stopping the node could stop all
+ * members at the same entry, again after each restart. So only the state machine stops, and {@code RaftNode.skip}
+ * continues on all replicas. The entry may have had half its effect. So each replica loads its last snapshot, or the
+ * state that it saved before the first command, and applies the log again without the entry. A member that had applied
+ * the entry does the same. If that member's last snapshot contains the entry, the member halts, and must be replaced.
+ *
+ * <h2>State on disk</h2>
+ *
+ * <p>At a start, {@code NoteCheck} compares the note in the store with the log.
+ *
+ * <ul>
+ * <li>If the note is at or after the snapshot mark, the node goes on from the note.
+ * <li>If the note is missing or older, and the mark is a full snapshot or there is no mark, the node empties the
+ *     directory and fills a new store.
+ * <li>If the note is missing or older, and the mark is thin, the node refuses to start.
+ * <li>If the note is of another data directory or group, or is not in the log, the node refuses to start.
+ * </ul>
  */
 @NullMarked
 package io.reactorraft.internal.apply;

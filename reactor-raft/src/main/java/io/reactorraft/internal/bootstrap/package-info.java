@@ -1,10 +1,22 @@
 /**
- * What happens before the loop runs: opening the log, bootstrapping a group with its first members or from a backup, and forcing
- * a new cluster.
+ * The steps before the loop runs: opening the log, bootstrapping a group with its first members or from a backup, and
+ * forcing a new cluster.
  *
- * <p><b>Threads.</b> Those of the log store and the transport, and timers.
+ * <p>Begin with {@code NodeRecovery}, which opens the log and the port. {@code FirstMembers} finds the group of a node
+ * with an empty directory, and ends a restored node that does not belong to its group. {@code Founding} writes the
+ * first snapshot of a restored group, and {@code ForcedStart} lets one survivor go on alone. The design is in
+ * {@code server/docs/internals/membership.md}.
  *
- * <p><b>Shows.</b> {@code NodeRecovery} and {@code FirstMembers} to the start, {@code Founding} to the builder.
+ * <p><b>Threads.</b> The steps run on the threads of the log store and the transport, and on timers.
+ *
+ * <p><b>Join addresses.</b> A node that waits at an address of {@code join(...)} must be one of these first members. If
+ * that node has another list, or the same id with another data directory, no node bootstraps a group. A node that lists
+ * only itself does not bootstrap either if it reaches itself under a second address. That address may be a load
+ * balancer in front of several such nodes.
+ *
+ * <p><b>Groups of release 0.1.</b> In a group that release 0.1 bootstrapped, each first member wrote the first entry by
+ * itself, and the entry names no data directories. A majority of restored members began alone. Such groups go on as
+ * they are. Their leader records each directory in the log at first contact.
  */
 @NullMarked
 package io.reactorraft.internal.bootstrap;

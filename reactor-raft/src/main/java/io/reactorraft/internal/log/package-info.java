@@ -1,9 +1,10 @@
 /**
- * Writes entries to the log store, and sends the messages that had to wait for the fsync.
+ * Writes entries to the log store, and sends the messages that had to wait for the fsync. Begin with {@code LogQueue}.
  *
- * <p><b>Threads.</b> The loop. The store answers from its own thread.
+ * <p>{@code Eviction} lets the store drop applied entries. After every 128 entries, the log drops applied entries from
+ * memory until an eighth of {@code cacheBytes} is left. A leader keeps the entries that a follower lacks.
  *
- * <p><b>Shows.</b> {@code LogQueue}, and {@code Eviction}, which lets the store drop applied entries from memory.
+ * <p><b>Threads.</b> These classes run on the loop. The store answers from its own thread.
  */
 @NullMarked
 package io.reactorraft.internal.log;

@@ -1,11 +1,31 @@
 /**
- * From a command to an entry: encoding, limits, streams, sessions, the time stamp, and forwarding to the leader. The leader's own
- * entries for settings and versions begin here, too.
+ * Turns a command into an entry: encoding, limits, streams, sessions, the time stamp, and forwarding to the leader. The
+ * leader's own entries for settings and versions begin here, too.
+ *
+ * <p>Begin with {@code Proposer}, which the API calls, and {@code PendingProposals}, which the loop calls.
  *
  * <p><b>Threads.</b> A command is encoded on the caller's thread, and appended or forwarded on the loop.
  *
- * <p><b>Shows.</b> {@code Proposer} to the API, {@code PendingProposals} to the loop, {@code ForwardedProposals} and {@code
- * PeerCalls} for requests between members.
+ * <p><b>Forwarding.</b> A follower forwards a proposal by request and response. The follower tries again only if the
+ * request certainly was not carried out. Otherwise the outcome is unknown. See {@code Forwarding}, and
+ * {@code ForwardedProposals} on the leader.
+ *
+ * <p><b>A stream is appended in pieces</b> of up to 256 commands, each as a whole or not at all. The next piece follows
+ * when the last piece is applied. Otherwise a later command could be applied although an earlier command was refused.
+ * The price is about two round trips for each piece. See {@code CommandStream}.
+ *
+ * <p><b>The first command waits for all members.</b> A member without a state machine would skip the command, and later
+ * take a snapshot without the command's effect. The group's first entry says whether all first members have a state
+ * machine. Otherwise the leader refuses commands until every member says that it has a state machine. Then a
+ * {@code SETTING} entry records that fact, and a member without a state machine halts at the next command. Members of
+ * releases 0.1 and 0.2 say nothing. The leader assumes that they have a state machine, unless
+ * {@code isFirstStateMachine()} returns true. See {@code FirstCommands}.
+ *
+ * <p><b>A skip waits for all voters.</b> A voter that has applied the entry may have acknowledged the write. So each
+ * member tells its peers where it has halted, and whether it has a state from before that entry. The leader appends
+ * {@code UNDO} once every voter has said so, except the voters that the operator has named. The entry lists the members
+ * that had halted. Any other member that undoes the entry raises {@code WRITE_UNDONE}. Members of 0.3 and before do not
+ * say where they halt. See {@code SkipCheck}.
  */
 @NullMarked
 package io.reactorraft.internal.proposal;

@@ -1,9 +1,13 @@
 /**
- * Linearizable reads: a quorum or a lease confirms the read index.
+ * Linearizable reads, whose read index a quorum or a lease confirms. Begin with {@code Reader}. {@code LeaseKeeping}
+ * switches leases on. The design is in {@code server/docs/internals/elections.md}.
+ *
+ * <pre>
+ * read:     LocalNode ─▶ Reader ─▶ PendingReads ─┬─ the lease holds ──────┬─▶ Applier ─▶ QueryRead ─▶ subscriber
+ *                                                └─ a majority confirms ──┘   once the index is applied
+ * </pre>
  *
  * <p><b>Threads.</b> A read begins on the caller's thread, and is confirmed on the loop.
- *
- * <p><b>Shows.</b> {@code Reader} to the API, {@code PendingReads} and {@code LeaseKeeping} to the loop.
  */
 @NullMarked
 package io.reactorraft.internal.read;

@@ -1,9 +1,11 @@
 /**
- * Takes snapshots, compacts the log before them, and sends and receives them. Writes backups.
+ * Takes, sends and receives snapshots, compacts the log, and writes backups.
  *
- * <p><b>Threads.</b> The loop decides. The state is captured on the apply thread, and stored on the snapshot store's thread.
+ * <p>Begin with {@code SnapshotTaker}. {@code LogCompaction} deletes entries, {@code SnapshotTransfers} serves
+ * followers, and {@code Backups} writes the state to a file. The design is in {@code server/docs/internals/storage.md}.
  *
- * <p><b>Shows.</b> {@code SnapshotTaker}, {@code SnapshotTransfers} and {@code Backups}.
+ * <p><b>Threads.</b> The loop decides. The state is captured on the apply thread, and stored on the snapshot store's
+ * thread.
  */
 @NullMarked
 package io.reactorraft.internal.snapshot;

@@ -1,9 +1,7 @@
 /**
- * The services of a group of one that has neither a port nor a directory.
+ * The services of a group of one that has neither a port nor a directory. Begin with {@code MemoryLog}.
  *
- * <p><b>Threads.</b> Any. All work is done on the caller's thread.
- *
- * <p><b>Shows.</b> Its three services to {@code discovery}.
+ * <p><b>Threads.</b> All work is done on the caller's thread, which may be any thread.
  */
 @NullMarked
 package io.reactorraft.internal.standalone;

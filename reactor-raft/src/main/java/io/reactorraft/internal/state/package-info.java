@@ -1,11 +1,15 @@
 /**
- * The replicated state: the application's state machine and the other parts, and what a snapshot holds of each. Also the
- * store of a {@code DiskStateMachine}, with its note and its directory.
+ * The replicated state: the application's state machine, the other parts, and their shares of a snapshot. This package
+ * also has the store of a {@code DiskStateMachine}, with its note and its directory.
  *
- * <p><b>Threads.</b> The apply thread.
+ * <p>Begin with {@code ReplicatedState} and {@code PartState}. {@code Program} says which state machines this node was
+ * built with.
  *
- * <p><b>Shows.</b> {@code ReplicatedState} to the applier. All others read the immutable {@code AppliedView}, and {@code
- * Program}, which says what this node was built with.
+ * <p><b>Threads.</b> The state belongs to the apply thread. Other threads read the immutable {@code AppliedView}.
+ *
+ * <p><b>A snapshot may hold no bytes for a state machine,</b> for instance if the snapshot is older than that state
+ * machine. A state machine that has applied commands cannot go back to such a snapshot. So the node keeps a copy in
+ * memory of the state that the snapshot represents. See {@code KeptState}.
  */
 @NullMarked
 package io.reactorraft.internal.state;

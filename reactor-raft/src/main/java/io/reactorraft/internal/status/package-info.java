@@ -1,9 +1,8 @@
 /**
- * What people and meters see of a node.
+ * The status and the gauges of a node. Begin with {@code NodeStatus}. {@code PeerBroadcaster} reports the members to
+ * subscribers.
  *
  * <p><b>Threads.</b> The loop renews the status. Any thread reads it.
- *
- * <p><b>Shows.</b> {@code NodeStatus}, and {@code PeerBroadcaster} for subscribers.
  */
 @NullMarked
 package io.reactorraft.internal.status;

@@ -1,10 +1,27 @@
 /**
  * The threads of a node, and the queues that run tasks on them in order.
  *
- * <p><b>Threads.</b> These are the threads. {@code NodeCrew} is the pair that shares applying commands and telling subscribers.
+ * <p>Begin with {@code NodeThreads}, which holds the threads, clocks and seed of one node. {@code SerialQueue} runs
+ * tasks one after another, and {@code TaskWatchdog} notices a task that blocks. All threads are listed in
+ * {@code server/docs/internals/architecture.md}.
  *
- * <p><b>Shows.</b> {@code NodeThreads} holds the threads, clocks and seed of one node. {@code SerialQueue} runs tasks one after
- * another, and {@code TaskWatchdog} notices a task that blocks.
+ * <p><b>Two threads for two duties.</b> If {@code needsOneThread()} is false and no {@code signalOn} scheduler is set,
+ * the apply thread also signals the subscribers. Waking another thread would take longer than the signals do. The
+ * second thread takes over one duty if a batch of commands or signals takes 1 ms, or if a call in the batch hangs for
+ * 20 ms. In comments and in the manual, "the apply thread" and "the signal thread" mean the thread that has this duty
+ * at the moment. See {@code NodeCrew}.
+ *
+ * <p><b>Small machines.</b> On fewer than four cores, one {@code raft-io} thread carries all connections, and the core
+ * runs there. So a message reaches the core, and the answer reaches its socket, without waking another thread.
+ * {@code Transport.loopThread} lends that thread.
+ *
+ * <p><b>Many groups.</b> The nodes of a host share the threads {@code raft-loop} and {@code raft-work}
+ * ({@code SharedThreads}), and tick at the same moments. Timers that fall due enter a loop's thread 32 at a time, so
+ * that messages do not wait behind them ({@code DueTasks}). The crew starts further threads while its threads hang, up
+ * to one for each duty. A spare thread ends after 5 s without work.
+ *
+ * <p><b>Discovery.</b> With discovery, the threads {@code raft-loop}, {@code raft-apply}, {@code raft-signal} and
+ * {@code raft-work} have the group's id in their names, since they serve all memberships.
  */
 @NullMarked
 package io.reactorraft.internal.threads;

@@ -1,4 +1,7 @@
-/** The measurements of a node as meters of Micrometer. */
+/**
+ * The measurements and traces of a node, for Micrometer. Begin with {@code MicrometerMetrics}, which makes the meters.
+ * {@code ObservationTracing} observes proposals.
+ */
 @NullMarked
 package io.reactorraft.micrometer;
 

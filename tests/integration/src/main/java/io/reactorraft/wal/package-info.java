@@ -1,4 +1,7 @@
-/** What the torture needs of the log and users must not have: a door to its hidden parts, which is why it stands here. */
+/**
+ * Gives the torture access to hidden parts of the log, which users must not have. That is why these classes are in the
+ * log's package.
+ */
 @NullMarked
 package io.reactorraft.wal;
 

@@ -1,4 +1,4 @@
-/** Spring Boot applications with jobs, as real processes on loopback. */
+/** Spring Boot applications with jobs, as real processes on loopback. Begin with {@code Application}. */
 @NullMarked
 package io.reactorraft.jobs;
 

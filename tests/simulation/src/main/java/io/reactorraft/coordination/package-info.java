@@ -1,4 +1,7 @@
-/** What the simulation needs of the coordination and users do not: a door to its hidden parts, which is why it stands in its package. */
+/**
+ * Gives the simulation access to hidden parts of the coordination. That is why these classes are in the coordination's
+ * package.
+ */
 @NullMarked
 package io.reactorraft.coordination;
 

@@ -1,6 +1,4 @@
-/**
- * What the scripts need of the core and users do not: doors to its hidden parts, which is why they stand in its package.
- */
+/** Gives the scripts access to hidden parts of the core. That is why these classes are in the core's package. */
 @NullMarked
 package io.reactorraft.core;
 

@@ -1,11 +1,22 @@
 /**
  * Fixtures and contracts for those who build on Reactor Raft.
  *
- * <p>An application's tests begin with {@code TestRaft}, and a simulation of its state machine with {@code SimulatedCluster}.
- * {@code LinearizabilityChecker} judges a {@code History}.
+ * <p>An application's tests begin with {@code TestRaft}, and a simulation of its state machine with
+ * {@code SimulatedCluster}. {@code LinearizabilityChecker} judges a {@code History}.
  *
  * <p>A store or a transport of your own is tested by {@code LogStoreContract}, {@code SnapshotStoreContract} or
  * {@code TransportContract}. {@code InMemoryDisk} and {@code InMemoryNetwork} stand in for the real ones.
+ *
+ * <h2>The packages of this module</h2>
+ *
+ * <p>Each package uses only the packages that are listed after it.
+ *
+ * <ul>
+ * <li>{@code internal.cores}: the simulation of bare cores.
+ * <li>{@code internal.cluster}: the simulation of whole nodes, with clients and an operator.
+ * <li>{@code internal.faults}: the choice of faults.
+ * <li>{@code internal.world}: virtual time, chance, the network, disks, and the checks of safety.
+ * </ul>
  */
 @NullMarked
 package io.reactorraft.testkit;

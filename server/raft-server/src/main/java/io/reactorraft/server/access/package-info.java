@@ -1,4 +1,7 @@
-/** Who may come in, and what they may do: TLS for clients, tokens, client certificates and roles, the same on every port. */
+/**
+ * Authenticates and authorises clients in the same way on every port, with TLS, tokens, client certificates and roles.
+ * Begin with {@code Access}.
+ */
 @NullMarked
 package io.reactorraft.server.access;
 

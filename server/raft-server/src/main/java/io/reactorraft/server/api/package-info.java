@@ -1,6 +1,7 @@
 /**
- * What the faces of the server share: what may be asked of a replica, how an answer is written down, and what is said when
- * there is none. Knows neither HTTP nor RSocket.
+ * The operations, answers and errors that both protocols of the server share. Begin with {@code Operations}.
+ * {@code Documents} writes the answers, and {@code Problems} turns errors into problem documents. This package knows
+ * neither HTTP nor RSocket.
  */
 @NullMarked
 package io.reactorraft.server.api;

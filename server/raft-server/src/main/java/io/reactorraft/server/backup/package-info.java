@@ -1,4 +1,7 @@
-/** Backups: the whole store as one stream of bytes that says when it is not whole. */
+/**
+ * The format of a backup, which is the whole store as one checked stream of bytes. Begin with {@code BackupStream},
+ * which writes a backup. {@code BackupReader} reads and checks it.
+ */
 @NullMarked
 package io.reactorraft.server.backup;
 

@@ -1,4 +1,7 @@
-/** A small authority for those who have none: it certifies the members of one cluster. */
+/**
+ * Issues certificates for the members of one cluster, for operators without an authority of their own. Begin with
+ * {@code CertificateAuthority}.
+ */
 @NullMarked
 package io.reactorraft.server.certs;
 

@@ -1,4 +1,7 @@
-/** One running member. {@code Server} puts the node, the store and the ports together, and runs the periodic checks. */
+/**
+ * One running member. Begin with {@code Server}, which puts the node, the store and the ports together, and runs the
+ * periodic checks.
+ */
 @NullMarked
 package io.reactorraft.server.member;
 

@@ -1,4 +1,7 @@
-/** What the server measures, under the names that its operators rely on. Knows Micrometer; nothing else here does. */
+/**
+ * The server's meters, under the names that its operators rely on. Begin with {@code ServerMetrics}. Only this package
+ * of the server uses Micrometer.
+ */
 @NullMarked
 package io.reactorraft.server.metrics;
 

@@ -1,6 +1,6 @@
 /**
- * The RSocket face: the same operations and documents as over HTTP, by routes in composite metadata. A watcher's demand
- * reaches the store as it is.
+ * The server's RSocket port, with the same operations and documents as HTTP, and routes in composite metadata. Begin
+ * with {@code RSocketApi}, which opens the port, and {@code Routes}. A watcher's demand reaches the store unchanged.
  */
 @NullMarked
 package io.reactorraft.server.rsocket;

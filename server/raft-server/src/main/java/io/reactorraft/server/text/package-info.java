@@ -1,4 +1,4 @@
-/** Durations, sizes, addresses and files, as people type and save them. */
+/** Durations, sizes, addresses and files, as people type and save them. Begin with {@code Durations}. */
 @NullMarked
 package io.reactorraft.server.text;
 

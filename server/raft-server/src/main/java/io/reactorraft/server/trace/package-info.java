@@ -1,4 +1,4 @@
-/** Follows single requests through the cluster, without a tracing library. */
+/** Follows single requests through the cluster, without a tracing library. Begin with {@code TraceLog}. */
 @NullMarked
 package io.reactorraft.server.trace;
 

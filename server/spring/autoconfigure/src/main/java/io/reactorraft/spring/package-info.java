@@ -1,4 +1,8 @@
-/** What a Spring application uses of a Raft node: leadership, events and codecs. */
+/**
+ * The annotations, events and codecs that a Spring application uses. Begin with {@code LeaderOnly} and
+ * {@code RaftLeadership}. The package {@code io.reactorraft.spring.boot} has the auto-configuration, and lists the
+ * other packages of this module.
+ */
 @NullMarked
 package io.reactorraft.spring;
 

@@ -1,4 +1,4 @@
-/** What a run costs, by the accounts of the kernel and the JVM. */
+/** Measures the cost of a run, by the accounts of the kernel and the JVM. Begin with {@code LinuxAccounts}. */
 @NullMarked
 package io.reactorraft.benchmarks.accounts;
 

@@ -1,4 +1,4 @@
-/** The processes and folders of a run, and their removal. */
+/** The processes and folders of a run, and their removal. Begin with {@code RunScope}. */
 @NullMarked
 package io.reactorraft.benchmarks.processes;
 

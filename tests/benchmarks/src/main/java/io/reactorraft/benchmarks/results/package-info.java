@@ -1,4 +1,4 @@
-/** Tables, ratios and pictures of results. */
+/** Tables, ratios and pictures of results. Begin with {@code ResultTable}. */
 @NullMarked
 package io.reactorraft.benchmarks.results;
 

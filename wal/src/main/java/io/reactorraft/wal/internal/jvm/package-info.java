@@ -1,7 +1,8 @@
 /**
- * Prepares the JVM for Chronicle, so that programs need no flags: it opens internals of the JDK, and loads a native library.
+ * Prepares the JVM for Chronicle, so that programs need no flags: it opens internals of the JDK, and loads a native
+ * library.
  *
- * <p>That happens when a log is opened, on the thread {@code raft-wal}. {@code JvmFlags} is the way in.
+ * <p>That happens when a log is opened, on the thread {@code raft-wal}. Begin with {@code JvmFlags}.
  */
 @NullMarked
 package io.reactorraft.wal.internal.jvm;

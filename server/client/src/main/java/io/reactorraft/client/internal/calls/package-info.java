@@ -1,4 +1,7 @@
-/** A request through all its tries. {@code Admission} lets it in, {@code Calls} repeats it, and {@code Call} judges its outcome. */
+/**
+ * Carries a request through all its tries. Begin with {@code Calls}, which repeats requests. {@code Admission} bounds
+ * their number, and {@code Call} decides whether an outcome is known.
+ */
 @NullMarked
 package io.reactorraft.client.internal.calls;
 

@@ -1,4 +1,7 @@
-/** One connection to one server, with TLS, the token and keepalives. {@code Dialler} makes a {@code Connection}. */
+/**
+ * One connection to one server, with TLS, the token and keepalives. Begin with {@code Dialler}, which makes a
+ * {@code Connection}.
+ */
 @NullMarked
 package io.reactorraft.client.internal.connection;
 

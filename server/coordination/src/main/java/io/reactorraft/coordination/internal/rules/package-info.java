@@ -1,4 +1,6 @@
-/** What all replicas must agree on: the versions of the {@code Rules}, and the {@code Limits} of the state. */
+/**
+ * The versions and limits on which all replicas must agree. Begin with {@code Rules}. {@code Limits} bounds the state.
+ */
 @NullMarked
 package io.reactorraft.coordination.internal.rules;
 

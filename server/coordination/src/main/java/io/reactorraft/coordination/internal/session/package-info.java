@@ -1,8 +1,11 @@
 /**
- * This process as an owner of locks and leaderships, on the owner's thread. {@code SessionKeeper} keeps the session,
- * {@code LockOwner} sends each {@code LockRequest}, and {@code LockedWork} runs under one.
+ * This process as an owner of locks and leaderships, on the owner's thread. Begin with {@code SessionKeeper}, which
+ * sends heartbeats and decides when to stop trusting the session. {@code LockOwner} sends each {@code LockRequest}, and
+ * {@code CommandQueue} batches the commands. {@code LockedWork} runs work under a lock, and cancels the work when the
+ * lock is lost.
  *
- * <p>Sessions, locks, maps and jobs reach the state through a {@code Backend}, so they serve a member and a client alike.
+ * <p>Sessions, locks, maps and jobs reach the state through a {@code Backend}, so they serve a member and a client
+ * alike.
  */
 @NullMarked
 package io.reactorraft.coordination.internal.session;

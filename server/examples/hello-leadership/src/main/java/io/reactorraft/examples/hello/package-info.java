@@ -1,4 +1,4 @@
-/** The smallest application that knows who leads. */
+/** The smallest application that knows who leads. Begin with {@code HelloLeadership}. */
 @NullMarked
 package io.reactorraft.examples.hello;
 

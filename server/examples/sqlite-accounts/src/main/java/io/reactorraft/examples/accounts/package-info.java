@@ -1,4 +1,4 @@
-/** An application whose replicated state lies in SQLite. */
+/** An application whose replicated state lies in SQLite. Begin with {@code Accounts}. */
 @NullMarked
 package io.reactorraft.examples.accounts;
 

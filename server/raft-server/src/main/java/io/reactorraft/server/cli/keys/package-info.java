@@ -1,4 +1,4 @@
-/** The commands that read, write and watch keys. */
+/** The commands that read, write and watch keys. Begin with {@code PutCommand}. */
 @NullMarked
 package io.reactorraft.server.cli.keys;
 

@@ -1,4 +1,7 @@
-/** The commands that work on files alone: {@code certs}, {@code restore} and {@code wal}. */
+/**
+ * The commands that work on files alone: {@code certs}, {@code restore} and {@code wal}. Begin with
+ * {@code RestoreCommand}.
+ */
 @NullMarked
 package io.reactorraft.server.cli.offline;
 

@@ -1,6 +1,6 @@
 /**
- * Flags that commands share, and where values come from. {@code LayeredDefaults} asks the environment and the {@code SettingsFile},
- * and {@code FlagValues} reads each value.
+ * The flags that commands share, and the sources of their values. Begin with {@code LayeredDefaults}, which asks the
+ * environment and the {@code SettingsFile}. {@code FlagValues} reads each value.
  */
 @NullMarked
 package io.reactorraft.server.cli.options;

@@ -1,4 +1,7 @@
-/** What all simulations share: virtual time, chance, the network, disks, and the checks of safety. */
+/**
+ * The parts that all simulations share: virtual time, chance, the network, disks, and the checks of safety. Begin with
+ * {@code VirtualTime}.
+ */
 @NullMarked
 package io.reactorraft.testkit.internal.world;
 

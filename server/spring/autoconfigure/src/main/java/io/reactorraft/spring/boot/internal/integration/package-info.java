@@ -1,4 +1,7 @@
-/** Gives Spring Integration a {@code GroupLockRegistry}, a {@code RoleLeadership} for each role, and its own events of leadership. */
+/**
+ * Gives Spring Integration a {@code GroupLockRegistry}, a {@code RoleLeadership} for each role, and its own events of
+ * leadership. Begin with {@code GroupLockRegistry}.
+ */
 @NullMarked
 package io.reactorraft.spring.boot.internal.integration;
 
