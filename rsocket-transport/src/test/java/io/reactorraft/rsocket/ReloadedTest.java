@@ -34,10 +34,10 @@ class ReloadedTest {
     void aSourceThatFailsForAWhileIsReadAgain() {
         versions.addAll(List.of("old", FAILS, FAILS, "new"));
         reloaded.first().block();
-        reloaded.look();
-        reloaded.look();
+        reloaded.poll();
+        reloaded.poll();
         assertThat(reloaded.now()).isEqualTo("old");
-        reloaded.look();
+        reloaded.poll();
         assertThat(reloaded.now()).isEqualTo("new");
     }
 }

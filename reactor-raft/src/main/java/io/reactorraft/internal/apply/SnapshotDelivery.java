@@ -17,7 +17,7 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class SnapshotDelivery implements Scheduler {
     /** The time between two checks of whether the state machine blocks the apply thread. */
-    static final long LOOK_MILLIS = 10;
+    static final long POLL_MILLIS = 10;
 
     private final SerialQueue applyThread;
     private final Scheduler others;
@@ -34,7 +34,7 @@ public final class SnapshotDelivery implements Scheduler {
     SnapshotDelivery(SerialQueue applyThread, Scheduler others) {
         this.applyThread = applyThread;
         this.others = others;
-        this.polls = others.schedulePeriodically(this::checkForHang, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        this.polls = others.schedulePeriodically(this::checkForHang, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Tasks that wait for one another come one at a time, so none overtakes another. */

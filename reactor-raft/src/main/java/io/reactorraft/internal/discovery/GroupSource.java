@@ -61,7 +61,7 @@ public interface GroupSource {
     default void made(LocalNode<?, ?> member) {}
 
     /** Watches the running member, and emits when the member must give its group up. */
-    Mono<Departure> watch(LocalNode<?, ?> member, Questions questions);
+    Mono<EndOfMembership> watch(LocalNode<?, ?> member, Questions questions);
 
     /** Implements {@code SelfManagedGroup.awaitStored} for the command at this index of the member's log. */
     default Mono<Void> awaitStored(long index) {

@@ -32,7 +32,7 @@ public final class RolloutReadiness {
     /**
      * The least time without a leader before early readiness, so that an election is not mistaken for a missing group.
      */
-    static final Duration SHORTEST_WAIT = Duration.ofSeconds(5);
+    static final Duration MIN_WAIT = Duration.ofSeconds(5);
 
     /**
      * The default patience. It is eight minutes with the default settle time, and Kubernetes gives a rollout up after
@@ -113,12 +113,12 @@ public final class RolloutReadiness {
 
     private void decide() {
         withoutSignOfGroup.extend();
-        boolean isOver = withoutDoubt.hasLasted(SHORTEST_WAIT)
-                || (withoutSignOfGroup.hasLasted(SHORTEST_WAIT) && withoutSignOfGroup.hasLasted(patience));
+        boolean isOver = withoutDoubt.hasLasted(MIN_WAIT)
+                || (withoutSignOfGroup.hasLasted(MIN_WAIT) && withoutSignOfGroup.hasLasted(patience));
         if (isOver && !goesOnWithoutState && isListKnown()) {
             goesOnWithoutState = true;
             listing.becameReady();
-            if (!hasCaughtUp && !withoutDoubt.hasLasted(SHORTEST_WAIT)) {
+            if (!hasCaughtUp && !withoutDoubt.hasLasted(MIN_WAIT)) {
                 LOG.warn(
                         "{} is ready without a state, since its patience is over. If a group runs, a rollout may now lose its state",
                         instance.settings().groupId());

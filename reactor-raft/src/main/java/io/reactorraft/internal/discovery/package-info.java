@@ -15,7 +15,7 @@
  *     as a member      ListWatch                            RecordWatch
  *                            │                                    │
  *                            ▼                                    ▼
- *   discovery          GroupSource, Decision, Departure     the contract of a source
+ *   discovery          GroupSource, Decision, EndOfMembership     the contract of a source
  *                      Questions, Answer                    asking other instances
  *                      FirstSnapshot, Inheritance           beginning a group
  *                      Instance, InstanceState              kept across memberships

@@ -53,7 +53,7 @@ final class LocalCoordination implements Coordination, OnBackend {
     LocalCoordination(Backend backend, Workers workers, Duration sessionTime) {
         this.backend = backend;
         this.workers = workers;
-        this.owner = new LockOwner(backend, workers, sessionTime, LockOwner.MAX_CLAIMS);
+        this.owner = new LockOwner(backend, workers, sessionTime, LockOwner.MAX_REQUESTS);
         this.threads = new ThreadHolds(owner);
         this.leaderships = new Leaderships(owner, workers);
         this.updates = new UpdateQueues(workers.signals(), UpdateQueues.MAX_UPDATES);

@@ -1,5 +1,6 @@
 package io.reactorraft.architecture;
 
+import java.util.StringTokenizer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Alarm;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class PagesTest {
 
     private static final Path FAILURES = Pages.ROOT.resolve("server/docs/embedding/failures.md");
-    private static final Path TROUBLESHOOTING = Pages.ROOT.resolve("server/docs/operating/troubleshooting.md");
+    private static final Path MESSAGES = Pages.ROOT.resolve("server/docs/operating/messages.md");
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`\\n]*`");
     private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]*)(?:#([^)\\s]*))?\\)");
 
@@ -43,6 +44,23 @@ class PagesTest {
                     .filter(link -> !link.group(1).startsWith("http"))
                     .forEach(link -> check(page, link));
         }
+    }
+
+    @Test
+    void noPageHasMoreThanThreeThousandWords() {
+        assertThat(Pages.files(Pages.ROOT, ".md"))
+                .filteredOn(page -> new StringTokenizer(Pages.read(page)).countTokens() > 3_000)
+                .isEmpty();
+    }
+
+    @Test
+    void everyTestThatAPageOnInternalsNamesExists() {
+        List<String> tests = Pages.files(Pages.ROOT, "Test.java").stream().map(file -> file.getFileName().toString()).toList();
+        assertThat(Pages.files(Pages.ROOT.resolve("server/docs/internals"), ".md").stream()
+                .flatMap(page -> Pattern.compile("`(\\w+Test)`").matcher(Pages.read(page)).results())
+                .map(name -> name.group(1) + ".java"))
+                .isNotEmpty()
+                .isSubsetOf(tests);
     }
 
     private static void check(Path page, MatchResult link) {
@@ -72,7 +90,7 @@ class PagesTest {
                 .map(Pages::read)
                 .collect(Collectors.joining("\n"))
                 .replaceAll("\"\\s*\\+\\s*\"", "");
-        List<String> quoted = Stream.of(FAILURES, TROUBLESHOOTING)
+        List<String> quoted = Stream.of(FAILURES, MESSAGES)
                 .flatMap(page -> Pattern.compile("(?m)^\\| `([^`]* [^`]*)` \\|")
                         .matcher(Pages.read(page))
                         .results())
@@ -101,7 +119,7 @@ class PagesTest {
     void everyClassOfTheMapExists() {
         String page = Pages.read(Pages.ROOT.resolve("server/docs/internals/architecture.md"));
         String map =
-                page.substring(page.indexOf("\n## Where things happen\n"), page.indexOf("\n## Life of a proposal\n"));
+                page.substring(page.indexOf("\n## Life of a proposal\n"), page.indexOf("\n## Threads\n"));
         Set<String> classes = Pages.files(Pages.ROOT, ".java").stream()
                 .map(file -> file.getFileName().toString().replace(".java", ""))
                 .collect(Collectors.toSet());
@@ -156,7 +174,7 @@ class PagesTest {
         String main = Pages.read(Pages.ROOT.resolve("README.md"));
         int section = main.indexOf("\n## How fast\n");
         String figures = main.substring(section, main.indexOf("\n## ", section + 1));
-        String performance = Pages.read(Pages.ROOT.resolve("server/docs/internals/performance.md"));
+        String performance = Pages.read(Pages.ROOT.resolve("server/docs/internals/performance.md")) + Pages.read(Pages.ROOT.resolve("server/docs/internals/performance-of-jobs.md"));
         List<String> numbers = Pattern.compile("\\d+[.,]\\d+|\\d{3}")
                 .matcher(figures)
                 .results()

@@ -1,7 +1,7 @@
 package io.reactorraft.internal.discovery.list;
 
 import io.reactorraft.internal.discovery.Decision;
-import io.reactorraft.internal.discovery.Departure;
+import io.reactorraft.internal.discovery.EndOfMembership;
 import io.reactorraft.internal.discovery.GroupSource;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
@@ -87,7 +87,7 @@ public final class ListSource implements GroupSource {
     }
 
     @Override
-    public Mono<Departure> watch(LocalNode<?, ?> member, Questions questions) {
+    public Mono<EndOfMembership> watch(LocalNode<?, ?> member, Questions questions) {
         return new ListWatch(instance, instanceState, member, own).run(questions);
     }
 }

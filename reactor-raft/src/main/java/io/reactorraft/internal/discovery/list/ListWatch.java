@@ -3,7 +3,7 @@ package io.reactorraft.internal.discovery.list;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.discovery.Answer;
-import io.reactorraft.internal.discovery.Departure;
+import io.reactorraft.internal.discovery.EndOfMembership;
 import io.reactorraft.internal.discovery.GroupSource;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>Raft alone cannot tell a dead voter from a slow voter, and never notices a second group. So each round tells the
  * member's node which addresses are listed, and asks the listed instances that are not known to be members. The watch
- * emits a {@link Departure} if a majority of the voters is gone, if it meets a younger group, or if a joining member
+ * emits a {@link EndOfMembership} if a majority of the voters is gone, if it meets a younger group, or if a joining member
  * finds no leader. To the other members a departure looks like a crash, so it is always safe.
  *
  * <p><b>Threads.</b> The control queue.
@@ -56,14 +56,14 @@ final class ListWatch {
     }
 
     /** Emits when the member must give its group up. The member's own state is checked even if a look-up fails. */
-    Mono<Departure> run(Questions questions) {
+    Mono<EndOfMembership> run(Questions questions) {
         return instance.pause(ListSearch.PAUSE)
                 .then(Mono.defer(() -> round(questions)))
                 .switchIfEmpty(Mono.fromSupplier(this::check))
                 .repeatWhenEmpty(Function.identity());
     }
 
-    private Mono<Departure> round(Questions questions) {
+    private Mono<EndOfMembership> round(Questions questions) {
         return instanceState
                 .listing()
                 .lookUp()
@@ -110,7 +110,7 @@ final class ListWatch {
     }
 
     /** Processes the answers, and returns a departure if they show a younger group. Returns null otherwise. */
-    private @Nullable Departure processAnswers(List<Answer> answers) {
+    private @Nullable EndOfMembership processAnswers(List<Answer> answers) {
         for (Answer answer : answers) {
             SearchNote note = answer.note();
             if (note != null) {
@@ -137,7 +137,7 @@ final class ListWatch {
         // The older group yields. The younger group has the higher terms and fencing tokens, so protected resources
         // refuse the older group.
         if (Origins.BY_YOUTH.compare(other, group) > 0) {
-            return new Departure("yields to the younger group that " + other.getFounder() + " bootstrapped", other);
+            return new EndOfMembership("yields to the younger group that " + other.getFounder() + " bootstrapped", other);
         }
         instanceState
                 .reports()
@@ -148,7 +148,7 @@ final class ListWatch {
     }
 
     /** Returns a departure if the member has no leader and should stop waiting for a leader. Returns null otherwise. */
-    private @Nullable Departure check() {
+    private @Nullable EndOfMembership check() {
         long now = instance.nanoTime();
         if (hasLeader()) {
             leaderSeenNanos = now;
@@ -160,7 +160,7 @@ final class ListWatch {
         if (!hasState()) {
             return now - leaderSeenNanos < GroupSource.JOIN_TIMEOUT.toNanos()
                     ? null
-                    : new Departure(
+                    : new EndOfMembership(
                             "has heard from no leader for " + GroupSource.JOIN_TIMEOUT.toSeconds()
                                     + " s while it joined",
                             null);
@@ -168,7 +168,7 @@ final class ListWatch {
         // The member may be cut off from a running group, and have only a part of the state.
         instanceState.readiness().cannotTell();
         return member.groupMembers().hasLostItsMajority()
-                ? new Departure("gives its group up, because a majority of the voters is gone", null)
+                ? new EndOfMembership("gives its group up, because a majority of the voters is gone", null)
                 : null;
     }
 

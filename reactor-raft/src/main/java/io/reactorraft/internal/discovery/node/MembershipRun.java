@@ -7,7 +7,7 @@ import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftException;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.discovery.Decision;
-import io.reactorraft.internal.discovery.Departure;
+import io.reactorraft.internal.discovery.EndOfMembership;
 import io.reactorraft.internal.discovery.FirstSnapshot;
 import io.reactorraft.internal.discovery.GroupSource;
 import io.reactorraft.internal.discovery.Instance;
@@ -240,7 +240,7 @@ final class MembershipRun<C, R> {
     }
 
     /** Emits when the member ends because its group has removed or refused it. Any other failure ends the node. */
-    private Mono<Departure> endOf(LocalNode<C, R> node) {
+    private Mono<EndOfMembership> endOf(LocalNode<C, R> node) {
         return node.closed()
                 .map(ending -> "was removed from its group")
                 .doOnError(
@@ -248,7 +248,7 @@ final class MembershipRun<C, R> {
                         error -> instanceState.reachability().refusedAsUnreachable())
                 .onErrorResume(
                         MembershipRun::isRefusal, error -> Mono.just("is refused by its group: " + error.getMessage()))
-                .map(reason -> new Departure(reason, null))
+                .map(reason -> new EndOfMembership(reason, null))
                 .publishOn(instance.control());
     }
 
@@ -262,7 +262,7 @@ final class MembershipRun<C, R> {
      * for the apply thread. The next group knows nothing of this group's locks, so it could grant a lock whose former
      * holder still works.
      */
-    private Mono<Void> giveUp(LocalNode<C, R> node, Departure departure) {
+    private Mono<Void> giveUp(LocalNode<C, R> node, EndOfMembership departure) {
         LOG.warn("{} {}. The process goes on, and searches for a group", instance.logPrefix(id), departure.reason());
         isOver = true;
         instance.count(Metric.MEMBERSHIPS_ENDED);

@@ -4,7 +4,7 @@ import io.reactorraft.StoreDiscovery;
 import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.discovery.ChosenAddress;
 import io.reactorraft.internal.discovery.Decision;
-import io.reactorraft.internal.discovery.Departure;
+import io.reactorraft.internal.discovery.EndOfMembership;
 import io.reactorraft.internal.discovery.GroupSource;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
@@ -116,7 +116,7 @@ public final class RecordSource implements GroupSource {
     }
 
     @Override
-    public Mono<Departure> watch(LocalNode<?, ?> member, Questions questions) {
+    public Mono<EndOfMembership> watch(LocalNode<?, ?> member, Questions questions) {
         return new RecordWatch(instance, instanceState, store, member, lease, Objects.requireNonNull(search.group()))
                 .run();
     }

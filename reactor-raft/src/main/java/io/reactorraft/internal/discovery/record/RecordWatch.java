@@ -2,7 +2,7 @@ package io.reactorraft.internal.discovery.record;
 
 import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
-import io.reactorraft.internal.discovery.Departure;
+import io.reactorraft.internal.discovery.EndOfMembership;
 import io.reactorraft.internal.discovery.GroupSource;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
@@ -84,12 +84,12 @@ public final class RecordWatch {
     }
 
     /** Runs rounds, and emits the reason as soon as the member must give its group up. */
-    Mono<Departure> run() {
+    Mono<EndOfMembership> run() {
         return Mono.defer(() -> instance.pause(isHealthy() ? LeaseTimes.RENEWAL : RecordSearch.PAUSE))
                 .then(Mono.defer(() -> lease.refresh(readsInARow >= READS_BEFORE_OFFER)))
                 .then(Mono.defer(this::readIfInDoubt))
                 .then(Mono.fromSupplier(this::check))
-                .map(reason -> new Departure(reason, null))
+                .map(reason -> new EndOfMembership(reason, null))
                 .repeatWhenEmpty(Function.identity());
     }
 

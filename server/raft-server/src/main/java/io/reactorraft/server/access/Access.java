@@ -127,7 +127,7 @@ public final class Access {
     }
 
     /** The port of this name, as logs and metrics have it. */
-    public PortAccess door(String port) {
+    public PortAccess portAccess(String port) {
         return new PortAccess(port, tls, this);
     }
 

@@ -41,7 +41,7 @@ public final class PortAccess {
         access.refused(port, "slow", channel.remoteAddress(), "it did not send the headers of its request in time");
     }
 
-    public static ClientCredentials claim(Channel channel, @Nullable String token) {
+    public static ClientCredentials credentials(Channel channel, @Nullable String token) {
         return new ClientCredentials(token, ServerTls.client(channel), channel.remoteAddress());
     }
 

@@ -97,8 +97,8 @@ final class Exchange {
         route = taken.label();
     }
 
-    ClientCredentials claim() {
-        return PortAccess.claim(channel, token(header(HttpHeaderNames.AUTHORIZATION)));
+    ClientCredentials credentials() {
+        return PortAccess.credentials(channel, token(header(HttpHeaderNames.AUTHORIZATION)));
     }
 
     /** The token in {@code Authorization: Bearer TOKEN} (RFC 6750, 2.1); null where there is no such header. */

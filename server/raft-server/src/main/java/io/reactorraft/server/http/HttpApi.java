@@ -62,7 +62,7 @@ public final class HttpApi {
     /** Opens the port with all of its routes; the error of an address that is taken says so. */
     public static Mono<HttpApi> open(
             HttpSettings settings, RequestGate gate, String version, ServerMetrics metrics, Access access) {
-        PortAccess portAccess = access.door("http");
+        PortAccess portAccess = access.portAccess("http");
         // Whoever has to show a token is no web page that borrowed our address.
         HostCheck hosts = new HostCheck(settings.ownHosts(), !access.asksEverybody());
         return open(settings, gate, portAccess, opened -> {
@@ -87,7 +87,7 @@ public final class HttpApi {
 
     /** Opens a port with probes and metrics only. */
     public static Mono<HttpApi> openMetrics(HttpSettings settings, RequestGate gate, ServerMetrics metrics) {
-        PortAccess portAccess = new Access(SecurityFiles.NONE, metrics.security()).door("metrics");
+        PortAccess portAccess = new Access(SecurityFiles.NONE, metrics.security()).portAccess("metrics");
         return open(settings, gate, portAccess, opened -> {
             HostCheck anyHost = new HostCheck(Set.of(), false);
             return new Router(

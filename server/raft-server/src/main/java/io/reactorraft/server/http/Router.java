@@ -124,7 +124,7 @@ final class Router {
 
     private void admit(Exchange exchange, @Nullable Role needed) {
         if (needed != null) {
-            Caller caller = portAccess.admit(exchange.claim(), needed, exchange.method() + " " + exchange.route());
+            Caller caller = portAccess.admit(exchange.credentials(), needed, exchange.method() + " " + exchange.route());
             exchange.setCaller(caller, needed);
         }
     }
@@ -155,7 +155,7 @@ final class Router {
         Caller administrator = exchange.administrator();
         if (administrator != null) {
             String what = exchange.method() + " " + exchange.path();
-            PortAccess.changed(administrator, exchange.claim(), what, "answered " + answer.status());
+            PortAccess.changed(administrator, exchange.credentials(), what, "answered " + answer.status());
         }
         boolean unread = exchange.hasBody() && !exchange.bodyRead();
         Mono<Void> written = unread
@@ -166,7 +166,7 @@ final class Router {
 
     /** Fails once the client may read no more. */
     private Mono<Void> dismissal(Exchange exchange) {
-        return portAccess.dismissal(exchange.claim(), Role.READ, exchange.method() + " " + exchange.route());
+        return portAccess.dismissal(exchange.credentials(), Role.READ, exchange.method() + " " + exchange.route());
     }
 
     /** Throws away what the client still sends, for a moment. */

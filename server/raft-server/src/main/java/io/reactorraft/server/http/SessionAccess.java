@@ -72,7 +72,7 @@ record SessionAccess(PortAccess portAccess, Exchange exchange, ClientSessions se
         }
         return here.switchIfEmpty(sessions.session(session, Consistency.LINEARIZABLE)) // this member may lag
                 .flatMap(found -> isForeign(found)
-                        ? Mono.error(portAccess.refuseSession(exchange.caller(), exchange.claim(), describe(found)))
+                        ? Mono.error(portAccess.refuseSession(exchange.caller(), exchange.credentials(), describe(found)))
                         : change.apply(Optional.of(found)))
                 .defaultIfEmpty(new Answer(Outcome.ENDED, 0));
     }
@@ -86,7 +86,7 @@ record SessionAccess(PortAccess portAccess, Exchange exchange, ClientSessions se
                 Mono.just(what),
                 asked -> change.doOnNext(answer -> {
                     if (answer.outcome() != Outcome.ENDED) {
-                        PortAccess.changed(caller, exchange.claim(), asked, EnumNames.of(answer.outcome()));
+                        PortAccess.changed(caller, exchange.credentials(), asked, EnumNames.of(answer.outcome()));
                     }
                 }),
                 asked -> Mono.empty(),
@@ -96,7 +96,7 @@ record SessionAccess(PortAccess portAccess, Exchange exchange, ClientSessions se
     }
 
     private Mono<Void> log(Caller caller, String what, String outcome) {
-        return Mono.fromRunnable(() -> PortAccess.changed(caller, exchange.claim(), what, outcome));
+        return Mono.fromRunnable(() -> PortAccess.changed(caller, exchange.credentials(), what, outcome));
     }
 
     private String describe(Session found) {

@@ -178,7 +178,7 @@ public final class Server {
         if (listen == null) {
             return Mono.empty();
         }
-        return RSocketApi.open(listen, gate, version, config.timing().requestTimeout(), access.door("rsocket"))
+        return RSocketApi.open(listen, gate, version, config.timing().requestTimeout(), access.portAccess("rsocket"))
                 .onErrorMap(error -> cannotListen("RSocket", "--rsocket-listen", listen, error))
                 .doOnNext(rsocket::set)
                 .then();

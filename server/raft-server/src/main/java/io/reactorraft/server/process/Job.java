@@ -83,32 +83,32 @@ public final class Job implements AutoCloseable {
         boolean exited = hasCommandExited();
         // A scan takes time, and misses the child of a process that forks and ends meanwhile. That process shows as an
         // ended child.
-        ended = isQuiet(look()) && exited && isQuiet(look());
+        ended = isQuiet(scan()) && exited && isQuiet(scan());
         return ended;
     }
 
-    private boolean isQuiet(JobProcesses.Look look) {
-        return look.running().isEmpty() && (look.endedChildren().isEmpty() || !kernel.reaps());
+    private boolean isQuiet(JobProcesses.Scan scan) {
+        return scan.running().isEmpty() && (scan.endedChildren().isEmpty() || !kernel.reaps());
     }
 
     /** The processes that run, for a message. */
     public List<String> running() {
-        return look().running().stream()
+        return scan().running().stream()
                 .map(each -> each.pid() + " (" + SettingText.shown(each.name()) + ")")
                 .toList();
     }
 
     /** Sends a signal to all processes, parents first, so that no script takes the end of one step for its cue to begin the next. */
     public void signal(Signal signal) {
-        JobProcesses.Look look = look();
-        boolean fromTerminal = signal.name().equals("INT") && look.inForeground();
+        JobProcesses.Scan scan = scan();
+        boolean fromTerminal = signal.name().equals("INT") && scan.inForeground();
         List<Long> pids = new ArrayList<>();
-        for (ProcessEntry each : look.running()) {
+        for (ProcessEntry each : scan.running()) {
             if (!(fromTerminal && each.inForeground())) { // those have had the terminal's Ctrl-C
                 pids.add(each.pid());
             }
         }
-        if (look.running().isEmpty() && command.isAlive()) { // the system shows no processes
+        if (scan.running().isEmpty() && command.isAlive()) { // the system shows no processes
             pids.add(command.pid());
         }
         kernel.send(signal, pids);
@@ -148,10 +148,10 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    private JobProcesses.Look look() {
-        JobProcesses.Look look = processes.look(this::isCommand);
-        look.endedChildren().stream().filter(pid -> !isCommand(pid)).forEach(kernel::reap);
-        return look;
+    private JobProcesses.Scan scan() {
+        JobProcesses.Scan scan = processes.scan(this::isCommand);
+        scan.endedChildren().stream().filter(pid -> !isCommand(pid)).forEach(kernel::reap);
+        return scan;
     }
 
     private boolean isCommand(long pid) {

@@ -62,10 +62,10 @@ final class JobProcesses {
      * @param endedChildren of this process, whether of the job or not
      * @param inForeground whether a terminal sends Ctrl-C to this process
      */
-    record Look(List<ProcessEntry> running, List<Long> endedChildren, boolean inForeground) {}
+    record Scan(List<ProcessEntry> running, List<Long> endedChildren, boolean inForeground) {}
 
     /** {@code isCommand} knows the id of the command, as long as the command runs. */
-    Look look(LongPredicate isCommand) {
+    Scan scan(LongPredicate isCommand) {
         List<ProcessEntry> all = table.read();
         Map<Long, List<ProcessEntry>> children = all.stream().collect(Collectors.groupingBy(ProcessEntry::parent));
         Deque<ProcessEntry> open = all.stream()
@@ -82,7 +82,7 @@ final class JobProcesses {
         running.removeIf(ProcessEntry::zombie);
         running.sort(Comparator.comparingLong(ProcessEntry::started).thenComparingLong(ProcessEntry::pid));
         known = ids(running);
-        return new Look(
+        return new Scan(
                 running,
                 children.getOrDefault(self, List.of()).stream()
                         .filter(ProcessEntry::zombie)

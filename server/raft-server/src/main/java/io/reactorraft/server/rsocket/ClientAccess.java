@@ -25,33 +25,33 @@ record ClientAccess(
     static ClientAccess of(PortAccess portAccess, Channel channel, ConnectionSetupPayload setup, MetadataFormat format) {
         String token = setup.hasMetadata() ? format.token(setup.sliceMetadata()) : null;
         if (token != null) {
-            portAccess.identify(PortAccess.claim(channel, token), "a connection");
+            portAccess.identify(PortAccess.credentials(channel, token), "a connection");
         }
         return new ClientAccess(portAccess, channel, token);
     }
 
     /** Whether the connection itself says who its client is. If not, each request has to. */
     boolean isKnown() {
-        return portAccess.knows(claim(null));
+        return portAccess.knows(credentials(null));
     }
 
     /** Refuses the request where its sender may not make it. */
     Caller require(String route, Role needed, @Nullable String token) {
-        return portAccess.admit(claim(token), needed, route);
+        return portAccess.admit(credentials(token), needed, route);
     }
 
     /** The same for what may cost another client its lock. The log names the sender. */
     void requireAdministrator(String what, @Nullable String token) {
-        PortAccess.changed(require(what, Role.ADMIN, token), claim(token), what, "requested");
+        PortAccess.changed(require(what, Role.ADMIN, token), credentials(token), what, "requested");
     }
 
     /** Fails once the sender of this request, a stream, may read no more. */
     Mono<Void> dismissal(String route, @Nullable String token) {
-        return portAccess.dismissal(claim(token), Role.READ, route);
+        return portAccess.dismissal(credentials(token), Role.READ, route);
     }
 
-    private ClientCredentials claim(@Nullable String token) {
-        return PortAccess.claim(channel, token == null ? setupToken : token);
+    private ClientCredentials credentials(@Nullable String token) {
+        return PortAccess.credentials(channel, token == null ? setupToken : token);
     }
 
     /** The token in an entry of {@code message/x.rsocket.authentication.v0}; one of another kind is nobody's. */

@@ -48,10 +48,10 @@ class PortAccessTest {
     @Test
     void whatStrangersAskForTakesOneShortLineOfTheLog() {
         String asked = "status\r\nERROR all is lost \u001B[2J\u202E" + "x".repeat(2 << 20);
-        PortAccess door = access.door("rsocket");
+        PortAccess portAccess = access.portAccess("rsocket");
         for (String token : new String[] {"guess", "reads"}) {
             assertThatExceptionOfType(Problem.class)
-                    .isThrownBy(() -> door.admit(new ClientCredentials(token, null, null), Role.WRITE, asked));
+                    .isThrownBy(() -> portAccess.admit(new ClientCredentials(token, null, null), Role.WRITE, asked));
         }
         assertThat(said.list)
                 .extracting(ILoggingEvent::getFormattedMessage)

@@ -69,9 +69,9 @@ class JobProcessesTest {
     void aZombieDoesNoWork() {
         JobProcesses job = job(SELF, true);
         table.entries.add(new ProcessEntry(30, 30, SELF, "done", false, true));
-        JobProcesses.Look look = job.look(pid -> false);
-        assertThat(look.running()).isEmpty();
-        assertThat(look.endedChildren()).containsExactly(30L);
+        JobProcesses.Scan scan = job.scan(pid -> false);
+        assertThat(scan.running()).isEmpty();
+        assertThat(scan.endedChildren()).containsExactly(30L);
     }
 
     @ParameterizedTest
@@ -87,7 +87,7 @@ class JobProcessesTest {
     }
 
     private static List<Long> running(JobProcesses job) {
-        return job.look(pid -> pid == COMMAND).running().stream()
+        return job.scan(pid -> pid == COMMAND).running().stream()
                 .map(ProcessEntry::pid)
                 .toList();
     }

@@ -106,7 +106,7 @@ class CoordinationRoutesTest {
         access = new Access(new SecurityFiles(null, null, tokens, Set.of()), metrics.security());
         access.ready().block(SOON);
         face = requireNonNull(
-                RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.door("rsocket"), 2)
+                RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.portAccess("rsocket"), 2)
                         .block(SOON));
         gate.open(new Replica(node, store, watches, sessions, "test"));
         client = requireNonNull(RSocketConnector.connectWith(TcpClientTransport.create(

@@ -57,9 +57,9 @@ class RSocketApiTest {
     private final RequestGate gate = new RequestGate();
     private final Watches watches = new Watches(store, watchThread, gate.clients());
     private final ServerMetrics metrics = new ServerMetrics("1.2.3", "test");
-    private final PortAccess door = new Access(SecurityFiles.NONE, metrics.security()).door("rsocket");
+    private final PortAccess portAccess = new Access(SecurityFiles.NONE, metrics.security()).portAccess("rsocket");
     private final RSocketApi face =
-            requireNonNull(RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, door)
+            requireNonNull(RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, portAccess)
                     .block(SOON));
     private final RSocket client = requireNonNull(RSocketConnector.create()
             .metadataMimeType(WellKnownMimeType.MESSAGE_RSOCKET_COMPOSITE_METADATA.getString())

@@ -80,9 +80,9 @@ class RSocketClientsTest {
             new RequestGate(new ConnectionLimit(1, "all places are taken"), ClientBytes.ofProcess());
     private final Watches watches = new Watches(store, watchThread, gate.clients());
     private final ServerMetrics metrics = new ServerMetrics("1.2.3", "test");
-    private final PortAccess door = new Access(SecurityFiles.NONE, metrics.security()).door("rsocket");
+    private final PortAccess portAccess = new Access(SecurityFiles.NONE, metrics.security()).portAccess("rsocket");
     private final RSocketApi face =
-            requireNonNull(RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, door)
+            requireNonNull(RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, portAccess)
                     .block(SOON));
 
     RSocketClientsTest() {

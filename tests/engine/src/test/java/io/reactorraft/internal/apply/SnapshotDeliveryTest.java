@@ -30,7 +30,7 @@ class SnapshotDeliveryTest {
         for (Thread thread = null; thread == null || thread.getState() != Thread.State.WAITING; thread = inside.get()) {
             Thread.onSpinWait();
         }
-        Duration look = Duration.ofMillis(SnapshotDelivery.LOOK_MILLIS);
+        Duration look = Duration.ofMillis(SnapshotDelivery.POLL_MILLIS);
         others.advanceTimeBy(look);
         assertThat(read.getCount()).isOne();
         others.advanceTimeBy(look);

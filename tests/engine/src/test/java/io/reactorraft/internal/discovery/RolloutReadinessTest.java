@@ -109,7 +109,7 @@ class RolloutReadinessTest {
         pods.readiness = new ReadinessConfig(false, null);
         Pod careful = pods.start();
 
-        pods.pass(RolloutReadiness.SHORTEST_WAIT.plusSeconds(2));
+        pods.pass(RolloutReadiness.MIN_WAIT.plusSeconds(2));
 
         assertThat(early.isReady()).isTrue();
         staysUnready(careful, PATIENCE.minusSeconds(10));

@@ -28,7 +28,7 @@ final class JobChanges {
     static final int MAX_FOLLOWED = 1_000;
 
     /** How often the jobs without a stream are polled. */
-    static final Duration LOOK = Duration.ofSeconds(5);
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(JobChanges.class);
 
@@ -71,7 +71,7 @@ final class JobChanges {
     private void pollLater() {
         if (!isPolling && !polled.isEmpty()) {
             isPolling = true;
-            thread.after(LOOK, () -> pollPageAfter(""));
+            thread.after(POLL_INTERVAL, () -> pollPageAfter(""));
         }
     }
 

@@ -116,7 +116,7 @@ final class JobRun {
     private Mono<JobLink.Reply> withLock(BiFunction<LockedWork<Object>, Grant, Mono<JobLink.Reply>> action) {
         return Mono.usingWhen(
                 Mono.fromSupplier(this::askForLock),
-                held -> held.claim()
+                held -> held.request()
                         .granted()
                         .publishOn(workers.signals())
                         .flatMap(grant -> action.apply(held, grant))
@@ -126,7 +126,7 @@ final class JobRun {
 
     private Mono<Void> release(LockedWork<Object> held) {
         timer.dispose();
-        Mono<Void> released = owner.release(held.claim());
+        Mono<Void> released = owner.release(held.request());
         turn.end();
         return released;
     }

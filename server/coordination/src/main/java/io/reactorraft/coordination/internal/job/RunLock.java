@@ -34,7 +34,7 @@ record RunLock(String job, LockOwner owner, Workers workers) {
     private static final Duration OUTCOME_LEAD = Duration.ofMillis(200);
 
     LockRequest ask() {
-        return owner.claim(new LockRequest(Kind.LOCK, JobMemory.lockOf(job), AcquireTimeout.UNLIMITED, null));
+        return owner.submit(new LockRequest(Kind.LOCK, JobMemory.lockOf(job), AcquireTimeout.UNLIMITED, null));
     }
 
     /**
@@ -50,7 +50,7 @@ record RunLock(String job, LockOwner owner, Workers workers) {
                 .doOnNext(due -> over.tryEmitEmpty())
                 .then(Mono.never());
         Mono<Void> sent = work.ended().then(Mono.defer(sendOutcome).or(releaseSoon));
-        Mono.firstWithSignal(sent, Mono.defer(() -> lost(work.claim())).flatMap(this::freed))
+        Mono.firstWithSignal(sent, Mono.defer(() -> lost(work.request())).flatMap(this::freed))
                 .subscribe(nothing -> {}, over::tryEmitError, over::tryEmitEmpty);
         return over.asMono();
     }

@@ -73,11 +73,11 @@ public final class Leaderships {
 
     private Mono<Object> end(LockedWork<?> work) {
         unsubscribe(work);
-        return work.ended().then(Mono.fromRunnable(() -> leave(work.claim()))).publishOn(workers.signals());
+        return work.ended().then(Mono.fromRunnable(() -> leave(work.request()))).publishOn(workers.signals());
     }
 
     private static <T> Flux<T> untilLoss(LockedWork<T> work) {
-        return work.claim()
+        return work.request()
                 .granted()
                 .onErrorComplete(RaftException.Stopped.class)
                 .flatMapMany(grant -> work.begin(grant).concatWith(Flux.never()).takeUntilOther(work.lost()));
@@ -119,7 +119,7 @@ public final class Leaderships {
         if (all.isEmpty() || !all.getLast().isOpen()) {
             LockRequest request = new LockRequest(Kind.LEADERSHIP, name, AcquireTimeout.UNLIMITED, null);
             logChanges(request);
-            all.add(new Candidacy(owner.claim(request)));
+            all.add(new Candidacy(owner.submit(request)));
         }
         Candidacy current = all.getLast();
         LockedWork<T> work = new LockedWork<>(current.request, source, workers);
@@ -143,7 +143,7 @@ public final class Leaderships {
     }
 
     private synchronized void unsubscribe(LockedWork<?> work) {
-        candidacies.getOrDefault(work.claim().name(), new ArrayDeque<>()).forEach(each -> each.subscribed.remove(work));
+        candidacies.getOrDefault(work.request().name(), new ArrayDeque<>()).forEach(each -> each.subscribed.remove(work));
     }
 
     private synchronized void leave(LockRequest request) {

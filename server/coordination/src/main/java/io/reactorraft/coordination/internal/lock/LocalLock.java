@@ -83,12 +83,12 @@ public final class LocalLock implements FencedLock {
     }
 
     private LockRequest request() {
-        return owner.claim(
+        return owner.submit(
                 new LockRequest(Kind.LOCK, name, Objects.requireNonNullElse(patience, AcquireTimeout.UNLIMITED), null));
     }
 
     private <T> Mono<T> run(LockedWork<T> work) {
-        LockRequest request = work.claim();
+        LockRequest request = work.request();
         return request.granted()
                 .onErrorResume(TimeoutException.class, late -> request.isTaken() ? namingHolder(late) : Mono.error(late))
                 .flatMap(grant -> {
@@ -112,7 +112,7 @@ public final class LocalLock implements FencedLock {
     }
 
     private Mono<Void> release(LockedWork<?> work) {
-        return work.ended().then(Mono.defer(() -> owner.release(work.claim())));
+        return work.ended().then(Mono.defer(() -> owner.release(work.request())));
     }
 
     private Mono<Grant> namingHolder(TimeoutException late) {

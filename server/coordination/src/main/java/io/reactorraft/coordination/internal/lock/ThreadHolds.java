@@ -49,7 +49,7 @@ public final class ThreadHolds {
             held.count++;
             return true;
         }
-        LockRequest request = owner.claim(new LockRequest(Kind.LOCK, name, patience, Thread.currentThread()));
+        LockRequest request = owner.submit(new LockRequest(Kind.LOCK, name, patience, Thread.currentThread()));
         boolean taken = false;
         try {
             CompletableFuture<Grant> granted = request.granted().toFuture();

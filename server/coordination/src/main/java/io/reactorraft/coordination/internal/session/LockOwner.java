@@ -37,7 +37,7 @@ import reactor.core.publisher.Mono;
  */
 public final class LockOwner implements SessionKeeper.Listener {
     /** Names that a process may have, wait for and give back at a time. */
-    public static final int MAX_CLAIMS = 150_000;
+    public static final int MAX_REQUESTS = 150_000;
 
     /** After so long, the log names a thread that waits for a node to catch up, and a session that cannot be opened. */
     static final Duration SILENT_WAIT = Duration.ofSeconds(5);
@@ -154,7 +154,7 @@ public final class LockOwner implements SessionKeeper.Listener {
     }
 
     /** Asks for a name. Must be followed by {@link #release}. On any thread. */
-    public LockRequest claim(LockRequest request) {
+    public LockRequest submit(LockRequest request) {
         workers.owner().schedule(() -> begin(request));
         return request;
     }

@@ -42,7 +42,7 @@ public final class LockedWork<T> {
         this.workers = workers;
     }
 
-    public LockRequest claim() {
+    public LockRequest request() {
         return request;
     }
 

@@ -42,7 +42,7 @@ class JobRunTest {
         world.group().calmDown();
         world.start("other", Duration.ZERO);
         ReplicaBackend backend = new ReplicaBackend(world.group().join("a"), workers, SESSION_TIME).start();
-        LockOwner owner = new LockOwner(backend, workers, SESSION_TIME, LockOwner.MAX_CLAIMS);
+        LockOwner owner = new LockOwner(backend, workers, SESSION_TIME, LockOwner.MAX_REQUESTS);
         world.pass(Duration.ofSeconds(1));
         owner.start();
         JobLink link = new JobLink(

@@ -43,7 +43,7 @@ class ManyJobsTest extends JobCases {
         world.await(admin().runNow(lookedUp).then(admin().runNow(followed)));
         world.pass(seconds(1));
         assertThat(firings).extracting(Firing::job).containsExactly(followed);
-        world.pass(JobChanges.LOOK);
+        world.pass(JobChanges.POLL_INTERVAL);
         assertThat(firings).extracting(Firing::job).containsExactly(followed, lookedUp);
     }
 

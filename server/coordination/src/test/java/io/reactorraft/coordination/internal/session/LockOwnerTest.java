@@ -50,9 +50,9 @@ class LockOwnerTest {
         LockOwner owner = new LockOwner(
                 new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME), workers, Duration.ofSeconds(15), 2);
         owner.start();
-        LockRequest first = owner.claim(new LockRequest(Kind.LOCK, "a", AcquireTimeout.UNLIMITED, null));
-        owner.claim(new LockRequest(Kind.LOCK, "b", AcquireTimeout.UNLIMITED, null));
-        LockRequest third = owner.claim(new LockRequest(Kind.LOCK, "c", AcquireTimeout.UNLIMITED, null));
+        LockRequest first = owner.submit(new LockRequest(Kind.LOCK, "a", AcquireTimeout.UNLIMITED, null));
+        owner.submit(new LockRequest(Kind.LOCK, "b", AcquireTimeout.UNLIMITED, null));
+        LockRequest third = owner.submit(new LockRequest(Kind.LOCK, "c", AcquireTimeout.UNLIMITED, null));
         threads.runUntil(1);
 
         StepVerifier.create(third.granted())
@@ -69,10 +69,10 @@ class LockOwnerTest {
                 new ReplicaBackend(group, workers, Limits.DEFAULT_SESSION_TIME),
                 workers,
                 Duration.ofSeconds(15),
-                LockOwner.MAX_CLAIMS);
+                LockOwner.MAX_REQUESTS);
         owner.start();
         for (int i = 0; i < 2 * CommandQueue.MAX_IN_FLIGHT; i++) {
-            owner.claim(new LockRequest(Kind.LOCK, "lock " + i, AcquireTimeout.UNLIMITED, null));
+            owner.submit(new LockRequest(Kind.LOCK, "lock " + i, AcquireTimeout.UNLIMITED, null));
         }
         threads.runUntil(1);
 

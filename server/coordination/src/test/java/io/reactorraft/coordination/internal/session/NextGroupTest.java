@@ -77,7 +77,7 @@ class NextGroupTest {
         LockOwner owner = new LockOwner(backend(), group.workers(), Limits.DEFAULT_SESSION_TIME, 1);
         owner.start();
         LockRequest claim =
-                owner.claim(new LockRequest(Kind.LOCK, "stock", AcquireTimeout.UNLIMITED, new Thread(() -> {})));
+                owner.submit(new LockRequest(Kind.LOCK, "stock", AcquireTimeout.UNLIMITED, new Thread(() -> {})));
         group.pass(MOMENT);
         assertThat(owner.holds(claim)).isTrue();
 

@@ -81,7 +81,7 @@ public class WaitsTest {
                 group.workers(),
                 Limits.DEFAULT_SESSION_TIME,
                 1);
-        owner.claim(new LockRequest(Kind.LOCK, "stock", AcquireTimeout.UNLIMITED, new Thread(() -> {}, "init")));
+        owner.submit(new LockRequest(Kind.LOCK, "stock", AcquireTimeout.UNLIMITED, new Thread(() -> {}, "init")));
 
         group.pass(LockOwner.SILENT_WAIT.plus(VirtualGroup.TIME_TO_FAIL));
 

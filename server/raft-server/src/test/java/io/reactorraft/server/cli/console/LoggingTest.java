@@ -42,7 +42,7 @@ class LoggingTest {
         assertThat(line.path("formattedMessage").asText()).isEqualTo("two\nlines of text");
         assertThat(line.fieldNames())
                 .toIterable()
-                .as("the fields that troubleshooting.md names")
+                .as("the fields that messages.md names")
                 .contains("timestamp", "nanoseconds", "level", "loggerName", "threadName", "formattedMessage", "mdc");
     }
 }

@@ -7,7 +7,7 @@ import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.leader.JobOffer;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.leader.LeaderGuards.Guard;
-import io.reactorraft.spring.boot.internal.leader.NamedStanding;
+import io.reactorraft.spring.boot.internal.leader.CampaignPolicy;
 import io.reactorraft.spring.boot.internal.leader.RunLeadership;
 import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import io.reactorraft.spring.boot.internal.runs.JobThreads;
@@ -108,7 +108,7 @@ public final class RememberedJobs {
                 : guards.addJob(
                         method.leadership(),
                         new MovableLeadership(jobs.coordination().leadership(name)));
-        NamedStanding standing = guard.standing();
+        CampaignPolicy standing = guard.standing();
         Mono<Void> canRun = guards.ready().then(pool.works);
         Mono<Void> end =
                 Mono.firstWithSignal(guard.calls().closing(), method.handle().cancelled());
@@ -176,7 +176,7 @@ public final class RememberedJobs {
      * runs firings without claiming them. If the group knew the job meanwhile, the next owner would run those firings
      * again. So if there may be such owners, only an instance that has led registers the job.
      */
-    private Mono<Void> mayRegister(@Nullable NamedStanding standing) {
+    private Mono<Void> mayRegister(@Nullable CampaignPolicy standing) {
         if (!othersMayNotClaim) {
             return Mono.empty();
         }

@@ -66,7 +66,7 @@ public final class LeaderGuards {
     public record Guard(
             RequiredLeadership leadership,
             LeaderCalls calls,
-            @Nullable NamedStanding standing) {
+            @Nullable CampaignPolicy standing) {
 
         /** Completes once no call runs, or at once if this instance does not hold the leadership anyway. */
         Mono<Void> callsEnded() {
@@ -171,7 +171,7 @@ public final class LeaderGuards {
     /** Registers a marked method with its guard. Throws if the method's leadership cannot work in this application. */
     void require(MarkedMethod marked, boolean isSwitchedOn) {
         Guard guard = require(marked.annotation().value(), marked.method());
-        NamedStanding standing = guard.standing;
+        CampaignPolicy standing = guard.standing;
         if (!marked.hasSchedule()) {
             guard.calls.expectDirectCalls();
         } else if (standing != null) {
@@ -201,7 +201,7 @@ public final class LeaderGuards {
         NamedLeaderships.Candidate candidate = all.candidate(name);
         LeaderCalls calls = group.calls.forAnotherLeadership();
         return addOnce(
-                name, new Guard(candidate, calls, new NamedStanding(candidate, change -> between(calls, change))));
+                name, new Guard(candidate, calls, new CampaignPolicy(candidate, change -> between(calls, change))));
     }
 
     private synchronized Guard addOnce(String name, Guard added) {
@@ -222,7 +222,7 @@ public final class LeaderGuards {
     public synchronized void stand() {
         state = State.CAMPAIGNING;
         readyAfter(Mono.empty());
-        standings().forEach(NamedStanding::start);
+        standings().forEach(CampaignPolicy::start);
     }
 
     /** Completes once each named leadership has a holder. */
@@ -241,11 +241,11 @@ public final class LeaderGuards {
         synchronized (this) {
             state = State.LEFT;
         }
-        standings().forEach(NamedStanding::leave);
+        standings().forEach(CampaignPolicy::leave);
         ofRuntimeJobs.close();
         for (Guard guard : all()) {
             guard.calls.close();
-            NamedStanding standing = guard.standing;
+            CampaignPolicy standing = guard.standing;
             if (standing != null) {
                 guard.callsEnded()
                         .doFinally(signal -> standing.candidate().withdraw())
@@ -382,7 +382,7 @@ public final class LeaderGuards {
         return all;
     }
 
-    private List<NamedStanding> standings() {
+    private List<CampaignPolicy> standings() {
         return named.values().stream()
                 .map(guard -> Objects.requireNonNull(guard.standing))
                 .toList();

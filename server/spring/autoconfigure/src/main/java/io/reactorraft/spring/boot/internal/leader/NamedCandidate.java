@@ -26,7 +26,7 @@ import reactor.util.retry.Retry;
  * Campaigns for one named leadership through the coordination's {@link Election}. It knows whether this instance holds
  * the leadership, and cancels the guarded publishers when the leadership is lost.
  *
- * <p>For {@code @LeaderOnly("name")}, {@link NamedStanding} decides whether to campaign, and this class carries the
+ * <p>For {@code @LeaderOnly("name")}, {@link CampaignPolicy} decides whether to campaign, and this class carries the
  * decision out. The roles of Spring Integration use this class, too. Thread-safe.
  */
 public final class NamedCandidate implements NamedLeaderships.Candidate {

@@ -14,7 +14,7 @@ import reactor.core.publisher.Sinks;
  * still takes a leadership that no other instance wants, so that direct calls work in a test, or in the
  * {@code ApplicationRunner} of a single instance. Thread-safe.
  */
-public final class NamedStanding {
+public final class CampaignPolicy {
     private final NamedLeaderships.Candidate candidate;
     private final UnaryOperator<Mono<Void>> afterCalls;
     private final Sinks.Many<Boolean> fit = Sinks.many().replay().latestOrDefault(true);
@@ -32,7 +32,7 @@ public final class NamedStanding {
         ALWAYS
     }
 
-    NamedStanding(NamedLeaderships.Candidate candidate, UnaryOperator<Mono<Void>> afterCalls) {
+    CampaignPolicy(NamedLeaderships.Candidate candidate, UnaryOperator<Mono<Void>> afterCalls) {
         this.candidate = candidate;
         this.afterCalls = afterCalls;
     }

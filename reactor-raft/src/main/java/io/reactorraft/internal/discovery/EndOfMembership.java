@@ -11,4 +11,4 @@ import org.jspecify.annotations.Nullable;
  * @param yieldsTo the younger group that the member has met, or null if it leaves for another reason. The instance
  *     saves its state to a file if that group lacks a part of the state.
  */
-public record Departure(String reason, @Nullable GroupOrigin yieldsTo) {}
+public record EndOfMembership(String reason, @Nullable GroupOrigin yieldsTo) {}
