@@ -29,7 +29,8 @@ class BigSnapshotTest {
 
     @Tag("campaign")
     @Test
-    void aSnapshotLargerThanTheMemoryArrivesThoughItsConnectionBreaksHalfWay(@TempDir Path directory) throws IOException, InterruptedException {
+    void aSnapshotLargerThanTheMemoryArrivesThoughItsConnectionBreaksHalfWay(@TempDir Path directory)
+            throws IOException, InterruptedException {
         Path out = directory.resolve("out");
         Java java = MEASURES ? Java.plain() : Java.quick();
         Process process = new ProcessBuilder(java.with("-Xmx128m", "-XX:MaxDirectMemorySize=128m")

@@ -23,7 +23,8 @@ class LateFaultTest {
     /** So many good reads lie between the bad ones that the code is compiled meanwhile. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void theFaultOfAMappedReadComesWhereItIsRaisedInInterpretedAndInCompiledCode(@TempDir Path directory) throws IOException {
+    void theFaultOfAMappedReadComesWhereItIsRaisedInInterpretedAndInCompiledCode(@TempDir Path directory)
+            throws IOException {
         try (FileChannel file = FileChannel.open(directory.resolve("mapped"), CREATE, READ, WRITE)) {
             MappedByteBuffer mapped = file.map(FileChannel.MapMode.READ_WRITE, 0, 2 * BEYOND_THE_FILE);
             file.truncate(1);

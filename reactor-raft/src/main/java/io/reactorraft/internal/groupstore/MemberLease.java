@@ -55,6 +55,7 @@ public final class MemberLease implements GroupLease {
 
     /** When each member last reported that it reaches the store. Only members are entered here, too. */
     private final Map<String, Long> reachedStoreNanos = new ConcurrentHashMap<>();
+
     private volatile @Nullable LocalNode<?, ?> node;
     private volatile @Nullable Renewals renewals;
 

@@ -97,8 +97,8 @@ final class StateSaver {
             // The published save covers every change from before that save began.
             unsavedNanos = saved.nanos();
         }
-        Duration pause =
-                (areAllMembersLeaving() ? Duration.ZERO : PAUSE).plusSeconds(record.getState().getBytes() / BYTES_PER_SECOND);
+        Duration pause = (areAllMembersLeaving() ? Duration.ZERO : PAUSE)
+                .plusSeconds(record.getState().getBytes() / BYTES_PER_SECOND);
         if (!isSaving && (endedNanos == null || context.since(endedNanos).compareTo(pause) >= 0)) {
             save(now.changes());
         }

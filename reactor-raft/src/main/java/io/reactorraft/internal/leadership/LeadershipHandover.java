@@ -212,7 +212,8 @@ public final class LeadershipHandover {
                         .thenComparing(successors.byMerit(core)))
                 .map(Map.Entry::getKey)
                 .ifPresent(next -> {
-                    triedSuccessors.retainAll(otherVoters(core).map(Map.Entry::getKey).toList());
+                    triedSuccessors.retainAll(
+                            otherVoters(core).map(Map.Entry::getKey).toList());
                     triedSuccessors.remove(next);
                     triedSuccessors.add(next);
                     core.transferLeadership(next);

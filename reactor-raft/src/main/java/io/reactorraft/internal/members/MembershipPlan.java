@@ -46,7 +46,8 @@ final class MembershipPlan {
      * @param caughtUp those of them that could vote without holding the group up
      * @param triedSuccessors those that leadership was handed to in vain
      */
-    record View(String self, Set<String> there, Set<String> voting, Set<String> caughtUp, Set<String> triedSuccessors) {}
+    record View(
+            String self, Set<String> there, Set<String> voting, Set<String> caughtUp, Set<String> triedSuccessors) {}
 
     /**
      * The next action: a change to propose, or a handover.

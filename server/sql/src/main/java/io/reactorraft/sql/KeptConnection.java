@@ -83,6 +83,7 @@ final class KeptConnection {
 
     /** A new connection that replaces {@link #link} as soon as no call is running. */
     private @Nullable Link successor;
+
     private @Nullable Call<?> running;
 
     /** The timer that holds the next attempt to connect back, or null if an attempt may begin. */

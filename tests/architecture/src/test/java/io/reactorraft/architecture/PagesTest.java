@@ -1,6 +1,5 @@
 package io.reactorraft.architecture;
 
-import java.util.StringTokenizer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Alarm;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringTokenizer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -55,10 +55,14 @@ class PagesTest {
 
     @Test
     void everyTestThatAPageOnInternalsNamesExists() {
-        List<String> tests = Pages.files(Pages.ROOT, "Test.java").stream().map(file -> file.getFileName().toString()).toList();
+        List<String> tests = Pages.files(Pages.ROOT, "Test.java").stream()
+                .map(file -> file.getFileName().toString())
+                .toList();
         assertThat(Pages.files(Pages.ROOT.resolve("server/docs/internals"), ".md").stream()
-                .flatMap(page -> Pattern.compile("`(\\w+Test)`").matcher(Pages.read(page)).results())
-                .map(name -> name.group(1) + ".java"))
+                        .flatMap(page -> Pattern.compile("`(\\w+Test)`")
+                                .matcher(Pages.read(page))
+                                .results())
+                        .map(name -> name.group(1) + ".java"))
                 .isNotEmpty()
                 .isSubsetOf(tests);
     }
@@ -118,8 +122,7 @@ class PagesTest {
     @Test
     void everyClassOfTheMapExists() {
         String page = Pages.read(Pages.ROOT.resolve("server/docs/internals/architecture.md"));
-        String map =
-                page.substring(page.indexOf("\n## Life of a proposal\n"), page.indexOf("\n## Threads\n"));
+        String map = page.substring(page.indexOf("\n## Life of a proposal\n"), page.indexOf("\n## Threads\n"));
         Set<String> classes = Pages.files(Pages.ROOT, ".java").stream()
                 .map(file -> file.getFileName().toString().replace(".java", ""))
                 .collect(Collectors.toSet());
@@ -174,7 +177,8 @@ class PagesTest {
         String main = Pages.read(Pages.ROOT.resolve("README.md"));
         int section = main.indexOf("\n## How fast\n");
         String figures = main.substring(section, main.indexOf("\n## ", section + 1));
-        String performance = Pages.read(Pages.ROOT.resolve("server/docs/internals/performance.md")) + Pages.read(Pages.ROOT.resolve("server/docs/internals/performance-of-jobs.md"));
+        String performance = Pages.read(Pages.ROOT.resolve("server/docs/internals/performance.md"))
+                + Pages.read(Pages.ROOT.resolve("server/docs/internals/performance-of-jobs.md"));
         List<String> numbers = Pattern.compile("\\d+[.,]\\d+|\\d{3}")
                 .matcher(figures)
                 .results()

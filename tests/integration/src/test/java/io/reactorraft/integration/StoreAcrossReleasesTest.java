@@ -76,7 +76,9 @@ class StoreAcrossReleasesTest {
             members.start(ID, released.server());
             if (released.hasFirstRulesOfLocks()) {
                 // The only member has run this build, so the group follows version 2 of the rules for good.
-                members.await("a halt at the newer rules", () -> members.process(ID).everything().contains("follows version 2 of its rules"));
+                members.await(
+                        "a halt at the newer rules",
+                        () -> members.process(ID).everything().contains("follows version 2 of its rules"));
                 return;
             }
             members.awaitReady(ID);

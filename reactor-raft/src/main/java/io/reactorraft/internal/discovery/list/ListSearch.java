@@ -157,8 +157,7 @@ public final class ListSearch {
                 .filter(each ->
                         hasSettled || !(each.is(SearchNote.Phase.NOT_YET) || each.is(SearchNote.Phase.SEARCHES)))
                 // Silent addresses come first: they may need an operator, and the alarm explains only a few addresses.
-                .sorted(Comparator.comparing(
-                        each -> each.note() != null))
+                .sorted(Comparator.comparing(each -> each.note() != null))
                 .map(each -> new DiscoveryStatus.Wait(each.address(), each.address() + " " + reason(each)))
                 .toList();
         boolean isExpected = !hasSettled || answers.stream().allMatch(each -> each.note() != null);

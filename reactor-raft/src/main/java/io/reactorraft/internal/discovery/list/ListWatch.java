@@ -137,7 +137,8 @@ final class ListWatch {
         // The older group yields. The younger group has the higher terms and fencing tokens, so protected resources
         // refuse the older group.
         if (Origins.BY_YOUTH.compare(other, group) > 0) {
-            return new EndOfMembership("yields to the younger group that " + other.getFounder() + " bootstrapped", other);
+            return new EndOfMembership(
+                    "yields to the younger group that " + other.getFounder() + " bootstrapped", other);
         }
         instanceState
                 .reports()

@@ -287,8 +287,9 @@ public final class RecordSearch {
                 .findFirst()
                 .ifPresent(each -> rival = new Rival(each, instance.nanoTime()));
         Rival latest = rival;
-        boolean counts =
-                latest != null && instance.nanoTime() - latest.nanos() < RIVAL_VALIDITY.toNanos() && !hasEndedInOrder(seen);
+        boolean counts = latest != null
+                && instance.nanoTime() - latest.nanos() < RIVAL_VALIDITY.toNanos()
+                && !hasEndedInOrder(seen);
         return counts && latest != null && answers.stream().noneMatch(each -> isNoLongerBetter(seen, each, latest))
                 ? latest.answer()
                 : null;

@@ -121,8 +121,7 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
                 .clearAddresses()
                 .addAddresses(self.getAddress());
         // Keep the addresses that have answered, so that the next founder asks them if this instance dies right away.
-        others.forEach(
-                other -> record.addAddresses(other.getAddress()));
+        others.forEach(other -> record.addAddresses(other.getAddress()));
         return store.record().replace(seen, record.build()).map(written -> {
             if (seen.record().hasState() && !record.hasState()) {
                 LOG.warn(

@@ -23,11 +23,13 @@ final class Watcher {
 
     /** The revision of the last change or bookmark that was emitted. */
     private long shown;
+
     private boolean opened;
     private boolean live;
 
     /** Whether the watcher has ever been up to date. Only then does the limit on its lag apply. */
     private boolean caughtUp;
+
     private boolean cut;
     private int sweepsSinceCut;
     private int sweepsSinceTold;

@@ -78,6 +78,7 @@ public final class Watches {
 
     /** The history's counter of snapshot loads at the last dispatch. */
     private int loads;
+
     private int sweepsSinceBookmark;
     private long bookmarked; // the last revision at the last round of bookmarks
 

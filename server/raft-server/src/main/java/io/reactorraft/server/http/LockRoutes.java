@@ -134,8 +134,8 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         if (wait.compareTo(MAX_WAIT) > 0) {
             throw Problem.invalid("wait", "is at most " + MAX_WAIT.toHours() + "h: ask again after that");
         }
-        Mono<ClientSessions.Answer> take =
-                new SessionAccess(portAccess, exchange, sessions, request.session()).change(sessions.take(request, wait));
+        Mono<ClientSessions.Answer> take = new SessionAccess(portAccess, exchange, sessions, request.session())
+                .change(sessions.take(request, wait));
         return refuseBody(exchange, "session, request and wait belong in the query")
                 .then(Mono.defer(() -> LockAnswers.within(exchange.remaining().plus(wait), take, request)))
                 .map(taken -> Answer.json(Documents.fence(taken.number())));

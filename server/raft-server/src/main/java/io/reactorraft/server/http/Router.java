@@ -124,7 +124,8 @@ final class Router {
 
     private void admit(Exchange exchange, @Nullable Role needed) {
         if (needed != null) {
-            Caller caller = portAccess.admit(exchange.credentials(), needed, exchange.method() + " " + exchange.route());
+            Caller caller =
+                    portAccess.admit(exchange.credentials(), needed, exchange.method() + " " + exchange.route());
             exchange.setCaller(caller, needed);
         }
     }

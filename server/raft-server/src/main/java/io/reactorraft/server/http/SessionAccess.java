@@ -72,7 +72,8 @@ record SessionAccess(PortAccess portAccess, Exchange exchange, ClientSessions se
         }
         return here.switchIfEmpty(sessions.session(session, Consistency.LINEARIZABLE)) // this member may lag
                 .flatMap(found -> isForeign(found)
-                        ? Mono.error(portAccess.refuseSession(exchange.caller(), exchange.credentials(), describe(found)))
+                        ? Mono.error(
+                                portAccess.refuseSession(exchange.caller(), exchange.credentials(), describe(found)))
                         : change.apply(Optional.of(found)))
                 .defaultIfEmpty(new Answer(Outcome.ENDED, 0));
     }

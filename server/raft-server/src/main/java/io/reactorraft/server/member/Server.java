@@ -186,7 +186,8 @@ public final class Server {
 
     private RaftNode<Command, Result> create(HttpApi opened) {
         RSocketApi rsocketApi = rsocket.get();
-        Map<String, String> tags = MemberTags.of(config, opened.address(), rsocketApi == null ? null : rsocketApi.address());
+        Map<String, String> tags =
+                MemberTags.of(config, opened.address(), rsocketApi == null ? null : rsocketApi.address());
         try {
             return nodes.create(config, tags, store, locks, metrics.node());
         } catch (IllegalArgumentException contradictory) {

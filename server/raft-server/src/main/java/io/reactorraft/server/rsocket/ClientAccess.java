@@ -22,7 +22,8 @@ record ClientAccess(
         PortAccess portAccess, Channel channel, @Nullable String setupToken) {
 
     /** Of a new connection; a {@link Problem} where it shows a token that nobody knows. */
-    static ClientAccess of(PortAccess portAccess, Channel channel, ConnectionSetupPayload setup, MetadataFormat format) {
+    static ClientAccess of(
+            PortAccess portAccess, Channel channel, ConnectionSetupPayload setup, MetadataFormat format) {
         String token = setup.hasMetadata() ? format.token(setup.sliceMetadata()) : null;
         if (token != null) {
             portAccess.identify(PortAccess.credentials(channel, token), "a connection");

@@ -55,7 +55,12 @@ public final class RSocketApi {
 
     /** The same, with room for so many streams of the coordination. */
     static Mono<RSocketApi> open(
-            HostPort listen, RequestGate gate, String version, Duration timeout, PortAccess portAccess, int maxStreams) {
+            HostPort listen,
+            RequestGate gate,
+            String version,
+            Duration timeout,
+            PortAccess portAccess,
+            int maxStreams) {
         return Mono.defer(() -> {
             LoopResources loops = LoopResources.create("raft-rsocket", MAX_EVENT_LOOPS, true);
             Sinks.Empty<Void> ending = Sinks.empty();
@@ -105,7 +110,8 @@ public final class RSocketApi {
     }
 
     /** What the client says of itself; refuses formats that are not understood, by name. */
-    private static Routes.Client client(ClientConnection connection, PortAccess portAccess, ConnectionSetupPayload setup) {
+    private static Routes.Client client(
+            ClientConnection connection, PortAccess portAccess, ConnectionSetupPayload setup) {
         DataFormat data = DataFormat.of(setup.dataMimeType());
         if (data == null) {
             throw new RejectedSetupException(DataFormat.refusal(setup.dataMimeType()));

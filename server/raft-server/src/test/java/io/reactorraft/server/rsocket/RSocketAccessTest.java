@@ -75,8 +75,9 @@ class RSocketAccessTest {
         access = new Access(
                 new SecurityFiles(null, certificate, tokens, Set.of()), metrics.security(), Duration.ofMillis(100));
         access.ready().block(SOON);
-        face = requireNonNull(RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.portAccess("rsocket"))
-                .block(SOON));
+        face = requireNonNull(
+                RSocketApi.open(new HostPort("127.0.0.1", 0), gate, "1.2.3", SOON, access.portAccess("rsocket"))
+                        .block(SOON));
         FakeNode node = new FakeNode(store);
         gate.open(new Replica(node, store, watches, node.clientSessions(), "test"));
     }

@@ -63,7 +63,8 @@ class StoreClockTest {
         "a machine that sleeps, 60000, 1000, 60000",
         "a wall clock that is set back, 8000, 8000, -60000"
     })
-    void theUpperBoundIsNotBehindTheStoresClockDespiteSlowAnswersOrWrongClocks(String what, long passed, long byMonotonicClock, long byWallClock) {
+    void theUpperBoundIsNotBehindTheStoresClockDespiteSlowAnswersOrWrongClocks(
+            String what, long passed, long byMonotonicClock, long byWallClock) {
         StoreClock clock = clock();
         StepVerifier.create(clock.read())
                 .expectNext(STORE_MILLIS)

@@ -66,7 +66,9 @@ final class JobPlan {
         long first =
                 interval == null ? after(from) : from + interval.initialDelay().toMillis();
         // The job keeps its next firing from the lost group, unless that group's clock was far ahead.
-        if (earlier != null && hasSameSchedule(earlier) && earlier.getSeen() <= from + JobMemory.MAX_SETBACK.toMillis()) {
+        if (earlier != null
+                && hasSameSchedule(earlier)
+                && earlier.getSeen() <= from + JobMemory.MAX_SETBACK.toMillis()) {
             first = earlier.getNext() == NEVER ? after(from) : earlier.getNext();
         }
         return JobCommand.newBuilder().setDefine(define(first).setSince(since));

@@ -221,8 +221,8 @@ final class JobRunner {
     private void decide() {
         Reply reply = last;
         StoredJob known = reply == null ? null : reply.job();
-        boolean isOutdated =
-                hasTakenOver || (notifiedRevision != null && notifiedRevision != (known == null ? 0 : known.getRevision()));
+        boolean isOutdated = hasTakenOver
+                || (notifiedRevision != null && notifiedRevision != (known == null ? 0 : known.getRevision()));
         hasTakenOver = false;
         notifiedRevision = null;
         if (reply == null || isOutdated) {
@@ -264,8 +264,8 @@ final class JobRunner {
         JobCommand.Builder command = plan.next(known, moment);
         if (command == null) {
             long millis = plan.wakeTime(known, moment) - moment.now();
-            long untilPoll =
-                    (lacksRules ? LONG_DELAY : OWNER_POLL_INTERVAL).toMillis() - (clock.logMillis() - clock.toldMillis());
+            long untilPoll = (lacksRules ? LONG_DELAY : OWNER_POLL_INTERVAL).toMillis()
+                    - (clock.logMillis() - clock.toldMillis());
             sleep(Duration.ofMillis(Math.min(millis, untilPoll)), untilPoll < millis);
         } else if (command.hasBegin()) {
             tryToRun(next -> next.start(known, () -> plan.next(known, moments.get())));

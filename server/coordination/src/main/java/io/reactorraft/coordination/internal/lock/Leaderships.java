@@ -130,7 +130,8 @@ public final class Leaderships {
 
     private void logChanges(LockRequest request) {
         request.granted().onErrorComplete().subscribe(grant -> {
-            LOG.info("{} has the leadership '{}', with the fencing token {}", owner.id(), request.name(), grant.fence());
+            LOG.info(
+                    "{} has the leadership '{}', with the fencing token {}", owner.id(), request.name(), grant.fence());
             request.returned().subscribe(nothing -> {}, impossible -> {}, () -> {
                 RaftException loss = request.loss();
                 if (loss == null || loss instanceof RaftException.Stopped) {
@@ -143,7 +144,9 @@ public final class Leaderships {
     }
 
     private synchronized void unsubscribe(LockedWork<?> work) {
-        candidacies.getOrDefault(work.request().name(), new ArrayDeque<>()).forEach(each -> each.subscribed.remove(work));
+        candidacies
+                .getOrDefault(work.request().name(), new ArrayDeque<>())
+                .forEach(each -> each.subscribed.remove(work));
     }
 
     private synchronized void leave(LockRequest request) {

@@ -90,7 +90,8 @@ public final class LocalLock implements FencedLock {
     private <T> Mono<T> run(LockedWork<T> work) {
         LockRequest request = work.request();
         return request.granted()
-                .onErrorResume(TimeoutException.class, late -> request.isTaken() ? namingHolder(late) : Mono.error(late))
+                .onErrorResume(
+                        TimeoutException.class, late -> request.isTaken() ? namingHolder(late) : Mono.error(late))
                 .flatMap(grant -> {
                     Mono<T> lost = work.lost()
                             .flatMap(why -> Mono.error(work.abandon() ? why : LockOwner.lostDuringWork(request)));

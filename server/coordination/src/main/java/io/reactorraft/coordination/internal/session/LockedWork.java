@@ -50,8 +50,8 @@ public final class LockedWork<T> {
      * Subscribes to the work where the application may take its time. Stays silent if the request was lost meanwhile.
      */
     public Flux<T> begin(Grant grant) {
-        return Flux.defer(
-                        () -> request.state() == LockRequest.State.HELD && phase.compareAndSet(Phase.WAITING, Phase.BEGUN)
+        return Flux.defer(() ->
+                        request.state() == LockRequest.State.HELD && phase.compareAndSet(Phase.WAITING, Phase.BEGUN)
                                 ? Flux.<T>from(subscriber -> subscribe(grant, subscriber))
                                         .cancelOn(CANCELLING)
                                         .doFinally(signal -> finishOne())

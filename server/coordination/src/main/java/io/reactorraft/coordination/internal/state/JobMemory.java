@@ -64,8 +64,8 @@ public final class JobMemory {
     /**
      * A lower bound of the times at which the jobs were last seen. It only saves scans, so replicas may differ in it.
      */
-    private long earliestSeen =
-            Long.MAX_VALUE;
+    private long earliestSeen = Long.MAX_VALUE;
+
     private long since;
     private boolean beginsAnew;
 

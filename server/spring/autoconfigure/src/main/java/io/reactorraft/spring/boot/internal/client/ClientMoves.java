@@ -49,7 +49,8 @@ public record ClientMoves(Coordination coordination, ApplicationLeadership leade
                 .mapNotNull(all -> all.get(KEY))
                 .distinctUntilChanged()
                 .filter(successor -> !successor.value().equals(self.id()))
-                .concatMap(successor -> OwnThreads.after(Mono.just(successor)).doOnSuccess(now -> leadership.stepAside(ABSENCE)))
+                .concatMap(successor ->
+                        OwnThreads.after(Mono.just(successor)).doOnSuccess(now -> leadership.stepAside(ABSENCE)))
                 .then();
     }
 

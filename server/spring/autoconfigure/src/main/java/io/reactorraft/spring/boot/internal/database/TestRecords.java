@@ -34,7 +34,8 @@ final class TestRecords implements GroupStore {
 
     @Override
     public Mono<GroupStore.Versioned> read(String group, String name) {
-        return unlessShuttingDown(store.read(uniqueGroup, name).doOnNext(row -> copies.put(name, row)), () -> copies.get(name));
+        return unlessShuttingDown(
+                store.read(uniqueGroup, name).doOnNext(row -> copies.put(name, row)), () -> copies.get(name));
     }
 
     @Override
@@ -55,7 +56,8 @@ final class TestRecords implements GroupStore {
 
     @Override
     public Mono<Void> remove(String group, String name) {
-        return unlessShuttingDown(store.remove(uniqueGroup, name), () -> null).doOnSuccess(removed -> copies.remove(name));
+        return unlessShuttingDown(store.remove(uniqueGroup, name), () -> null)
+                .doOnSuccess(removed -> copies.remove(name));
     }
 
     private <T> Mono<T> unlessShuttingDown(Mono<T> inTheStore, Supplier<@Nullable T> inMemory) {

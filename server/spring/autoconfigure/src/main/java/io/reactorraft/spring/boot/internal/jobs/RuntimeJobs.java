@@ -169,7 +169,8 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
     private void forgetAfterItsEnd(String id, Registration registration) {
         Disposable.Swap request = Disposables.swap();
         forgetting.put(id, request);
-        request.update(registration.ended
+        request.update(registration
+                .ended
                 .then(Mono.defer(() -> running.coordination().admin().forget(id)))
                 .doFinally(signal -> forgetting.remove(id, request))
                 .subscribe(

@@ -300,7 +300,9 @@ public final class LeaderGuards {
      */
     public Mono<Void> whenNoGroupCallRuns(String successor, Mono<Void> handover) {
         Mono<Void> stillDue = Mono.defer(() -> hasTheJobs.test(successor) ? handover : Mono.empty());
-        return hasTheJobs.test(successor) ? afterRunners(group.calls).then(group.calls.whenIdle(stillDue)) : Mono.empty();
+        return hasTheJobs.test(successor)
+                ? afterRunners(group.calls).then(group.calls.whenIdle(stillDue))
+                : Mono.empty();
     }
 
     /** Sets the test of whether an instance can run all of this instance's jobs that need the group's leadership. */

@@ -100,7 +100,8 @@ public final class NamedCandidate implements NamedLeaderships.Candidate {
         });
         Mono<Void> giveWay = OwnThreads.after(Mono.empty().hide()).then(set.apply(false));
         Flux<Void> untilWanted = Flux.defer(election::contested)
-                .switchMap(waits -> waits ? Mono.delay(CONTEST_DELAY).then(afterCalls.apply(giveWay)) : set.apply(true));
+                .switchMap(
+                        waits -> waits ? Mono.delay(CONTEST_DELAY).then(afterCalls.apply(giveWay)) : set.apply(true));
         // Campaign while the leadership is vacant. Keep it until another instance waits, and never wait for it.
         watching.update(election.leader()
                 .switchMap(leader -> leader.isEmpty()

@@ -35,8 +35,9 @@ public final class FirstGroup {
     void begin(Mono<Void> shutdown) {
         node.ready().or(shutdown).timeout(limit, Mono.empty()).subscribe(null, failed -> end(), this::end);
         node.selfManaged().ifPresent(SelfManagedGroup::readinessChanged);
-        byList().ifPresent(group ->
-                Mono.delay(POLL_INTERVAL).takeUntilOther(over()).subscribe(poll -> adviseIfNobodyIsListed(group.status())));
+        byList().ifPresent(group -> Mono.delay(POLL_INTERVAL)
+                .takeUntilOther(over())
+                .subscribe(poll -> adviseIfNobodyIsListed(group.status())));
     }
 
     /** A group that meets in a store has no list, and waits for no other instance. */

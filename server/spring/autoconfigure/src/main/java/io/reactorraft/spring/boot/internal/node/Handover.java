@@ -41,8 +41,8 @@ public final class Handover {
                         .thenComparingInt(Handover::priority)
                         .thenComparingLong(Handover::match)
                         .reversed())
-                .map(successor ->
-                        Mono.defer(() -> node.transferLeadership(successor.member().id())))
+                .map(successor -> Mono.defer(
+                        () -> node.transferLeadership(successor.member().id())))
                 .reduce((first, next) -> first.onErrorResume(RaftException.Rejected.class, refused -> next))
                 .orElse(Mono.empty()));
     }

@@ -98,7 +98,8 @@ public final class JobPlacement {
 
     /** Polls until the subscription is cancelled, and starts again after any error. */
     public Mono<Void> run() {
-        guards.judgeSuccessorsBy(successor -> board.offers(latest, guards.offer()).canRunAll(successor, ""));
+        guards.judgeSuccessorsBy(
+                successor -> board.offers(latest, guards.offer()).canRunAll(successor, ""));
         guards.atClose(Mono.defer(() -> {
                     handover.dispose();
                     return hasOffered ? board.withdraw().timeout(WITHDRAW_TIMEOUT) : Mono.empty();
@@ -144,7 +145,8 @@ public final class JobPlacement {
         Offers offers = board.offers(view, own);
         Map<String, Set<String>> lacking = offers.lacking();
         guards.outrank(lacking.entrySet().stream()
-                .filter(each -> !offers.successors(each.getKey(), each.getValue()).isEmpty())
+                .filter(each ->
+                        !offers.successors(each.getKey(), each.getValue()).isEmpty())
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet()));
         lacking.keySet().removeIf(name -> !guards.holds(name));
@@ -182,7 +184,9 @@ public final class JobPlacement {
         if (name.isEmpty() && successors.isEmpty()) {
             handover.dispose();
         } else if (name.isEmpty() && handover.isDisposed()) {
-            handOver(successors.get(failures.get() % successors.size()), due.iterator().next());
+            handOver(
+                    successors.get(failures.get() % successors.size()),
+                    due.iterator().next());
         }
     }
 

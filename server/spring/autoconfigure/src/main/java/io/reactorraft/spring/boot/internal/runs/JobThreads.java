@@ -39,6 +39,7 @@ public final class JobThreads {
 
     /** The number of placeholders that are believed to be in the executor's queue. */
     private int queued;
+
     private int standIns;
 
     /** The timer of the next recount. */
