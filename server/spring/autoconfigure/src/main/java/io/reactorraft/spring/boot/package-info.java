@@ -44,7 +44,6 @@
  * <li>{@code raft-leadership} calls the subscribers of a client's leadership.
  * <li>{@code raft-leadership-clock} notices a lost leadership, and {@code raft-leadership-cancel} cancels its work.
  * <li>{@code raft-keep-alive} keeps the process alive, and {@code raft-node-ended} handles the end of a node.
- * <li>{@code raft-preload} loads classes at the start.
  * </ul>
  */
 @NullMarked

@@ -4,12 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.reactorraft.RaftConfig;
 import io.reactorraft.spring.boot.internal.diagnostics.OldLibraryFailureAnalyzer;
-import io.reactorraft.spring.boot.internal.form.Form;
-import io.reactorraft.wal.WalConfig;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,13 +47,5 @@ class LibraryTest {
     @EnumSource
     void thisModuleIsBuiltWithTheOldestVersion(Library library) {
         assertThat(library.location()).contains("-" + library.oldest());
-    }
-
-    @Test
-    void theClassesThatArePreloadedExistAndAGroupOfOneGetsNoLog() throws IOException, ClassNotFoundException {
-        assertThat(new Preloader(Form.FIXED).loadAll()).contains(WalConfig.class);
-        assertThat(new Preloader(Form.STANDALONE).loadAll())
-                .contains(RaftConfig.class)
-                .doesNotContain(WalConfig.class);
     }
 }
