@@ -40,6 +40,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -166,8 +167,8 @@ public class RaftAutoConfiguration {
 
     @Bean
     NodeReadiness raftNodeReadiness(
-            NodeRunner runner, FirstDecisions decisions, ConfigurableListableBeanFactory beans) {
-        return new NodeReadiness(runner, decisions, beans);
+            NodeRunner runner, FirstDecisions decisions, ConfigurableApplicationContext context) {
+        return new NodeReadiness(runner, decisions, context);
     }
 
     @Bean

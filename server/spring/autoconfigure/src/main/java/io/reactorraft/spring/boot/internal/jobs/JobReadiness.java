@@ -1,10 +1,10 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import io.reactorraft.spring.boot.internal.host.ReadinessEvents;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
@@ -56,14 +56,13 @@ public final class JobReadiness implements ApplicationListener<ApplicationEvent>
         return ready;
     }
 
-    /** Ignores the refresh of a child context, whose events arrive here, too. */
+    /** Ignores the events of child contexts, which arrive here, too. */
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
         if (event instanceof ContextRefreshedEvent refreshed
                 && refreshed.getApplicationContext().equals(context)) {
             isRefreshed.tryEmitEmpty();
-        } else if (event instanceof AvailabilityChangeEvent<?> change
-                && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+        } else if (event instanceof AvailabilityChangeEvent<?> change && ReadinessEvents.isReady(change, context)) {
             isReady.tryEmitEmpty();
         }
     }

@@ -1,6 +1,7 @@
 package io.reactorraft.spring.boot.internal.node;
 
 import io.reactorraft.RaftNode;
+import io.reactorraft.spring.boot.internal.host.ReadinessEvents;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -11,9 +12,9 @@ import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 
 /**
@@ -32,12 +33,14 @@ public final class NodeReadiness
 
     private final NodeRunner runner;
     private final FirstDecisions decisions;
+    private final ApplicationContext context;
     private final ConfigurableListableBeanFactory beans;
 
-    public NodeReadiness(NodeRunner runner, FirstDecisions decisions, ConfigurableListableBeanFactory beans) {
+    public NodeReadiness(NodeRunner runner, FirstDecisions decisions, ConfigurableApplicationContext context) {
         this.runner = runner;
         this.decisions = decisions;
-        this.beans = beans;
+        this.context = context;
+        this.beans = context.getBeanFactory();
     }
 
     /** Whether this waits in that context. In any other one the start of the context has to. */
@@ -63,7 +66,7 @@ public final class NodeReadiness
     /** Comes after the runners, and after the listeners of {@code ApplicationReadyEvent}. */
     @Override
     public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
-        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+        if (ReadinessEvents.isReady(event, context)) {
             runner.firstGroup().applicationIsReady();
         }
     }
