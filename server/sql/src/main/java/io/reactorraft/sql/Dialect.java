@@ -112,6 +112,9 @@ enum Dialect {
                         + " AND table_name = 'reactor_raft' AND non_unique = 0 GROUP BY index_name" + ofTheKey);
             case H2 ->
                 Optional.of("SELECT 1 FROM INFORMATION_SCHEMA.INDEX_COLUMNS WHERE LOWER(TABLE_NAME) = 'reactor_raft'"
+                        // Another schema counts only if the table is found through the search path.
+                        + " AND TABLE_SCHEMA = ALL (SELECT TABLE_SCHEMA FROM INFORMATION_SCHEMA.TABLES"
+                        + " WHERE LOWER(TABLE_NAME) = 'reactor_raft' AND TABLE_SCHEMA = CURRENT_SCHEMA)"
                         + " AND IS_UNIQUE GROUP BY INDEX_SCHEMA, INDEX_NAME" + ofTheKey);
         };
     }

@@ -143,6 +143,19 @@ abstract class SqlStoreContract extends GroupStoreContract {
     }
 
     @Test
+    void theKeyOfATableInAnotherSchemaDoesNotCount() {
+        SqlGroupStore store = storeWithoutTheKey();
+        database.run(
+                "CREATE SCHEMA neighbour",
+                database.dialect().createTable().replaceFirst("reactor_raft", "neighbour.reactor_raft"));
+        try {
+            assertThat(mendingOf(write(store, 1))).contains("PRIMARY KEY");
+        } finally {
+            database.run("DROP TABLE neighbour.reactor_raft", "DROP SCHEMA neighbour");
+        }
+    }
+
+    @Test
     void twoRowsOfOneRecordAreAnError() {
         SqlGroupStore store = storeWithoutTheKey();
         database.run("INSERT INTO reactor_raft VALUES ('g', 'n', 1, ''), ('g', 'n', 1, '')");
