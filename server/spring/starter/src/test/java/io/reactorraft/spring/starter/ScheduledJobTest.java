@@ -3,6 +3,7 @@ package io.reactorraft.spring.starter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.Observation;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.CurrentFiring;
@@ -27,6 +28,7 @@ class ScheduledJobTest {
     static class Jobs {
         private final CompletableFuture<Firing> blocking = new CompletableFuture<>();
         private final CompletableFuture<Firing> reactive = new CompletableFuture<>();
+        private final CompletableFuture<String> observed = new CompletableFuture<>();
 
         CompletableFuture<Void> bothRan() {
             return CompletableFuture.allOf(blocking, reactive);
@@ -41,7 +43,12 @@ class ScheduledJobTest {
         @LeaderOnly(value = "mail", jobId = "mail")
         @Scheduled(fixedDelayString = "1h")
         Mono<Firing> reactive() {
-            return CurrentFiring.mono().doOnNext(reactive::complete);
+            return Mono.deferContextual(context -> {
+                observed.complete(context.<Observation>get("micrometer.observation")
+                        .getContext()
+                        .getName());
+                return CurrentFiring.mono().doOnNext(reactive::complete);
+            });
         }
     }
 
@@ -68,6 +75,10 @@ class ScheduledJobTest {
                             .get("raft.job.overdue")
                             .gauges())
                     .hasSize(2);
+            assertThat(context.getBean(Jobs.class).observed)
+                    .succeedsWithin(SOON)
+                    .as("the observation in Reactor's context")
+                    .isEqualTo("tasks.scheduled.execution");
         }
     }
 }
