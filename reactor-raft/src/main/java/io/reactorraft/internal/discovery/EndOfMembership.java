@@ -4,7 +4,7 @@ import io.reactorraft.proto.GroupOrigin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reason why a member gives its group up while the process goes on. {@link GroupSource#watch} emits a departure,
+ * The reason why a member gives its group up while the process goes on. {@link GroupSource#watch} emits this record,
  * and {@code MembershipRun} then logs the reason and ends the membership.
  *
  * @param reason the rest of a sentence that begins with the member's name, such as "was removed from its group"

@@ -1,7 +1,7 @@
 package io.reactorraft.internal.discovery;
 
 import io.reactorraft.Claimant;
-import io.reactorraft.internal.groupstore.Positions;
+import io.reactorraft.internal.groupstore.StatePositions;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.Program;
@@ -34,8 +34,8 @@ public record Inheritance(GroupRecord record, Map<String, Map<String, byte[]>> c
      * @param state the state with which the group begins, or null if it begins empty
      */
     void describe(GroupOrigin.Builder origin, @Nullable AppliedView state) {
-        boolean isSaved =
-                state != null && Positions.of(state).equals(record.getState().getPosition());
+        boolean isSaved = state != null
+                && StatePositions.of(state).equals(record.getState().getPosition());
         origin.setFirstTerm(Math.max(origin.getFirstTerm(), record.getTermCeiling() + 1))
                 .setFromStore(isSaved)
                 .setIsWhole(isSaved && record.getStateIsFinal())

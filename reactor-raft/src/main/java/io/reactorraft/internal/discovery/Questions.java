@@ -48,7 +48,8 @@ public final class Questions implements Transport.Receiver {
     }
 
     /**
-     * Returns the name of the second group. The id is cut because a transport takes names of at most 255 characters.
+     * Returns the name of the second group. The id is cut so that the name stays within the 255 characters that the
+     * builder allows for the id of a group.
      */
     private static String groupOf(String groupId) {
         return groupId.substring(0, Math.min(groupId.length(), 248)) + "#search";

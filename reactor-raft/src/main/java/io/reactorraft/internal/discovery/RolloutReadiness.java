@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Decides when this instance reports {@code readyToServe}, which lets a rolling update stop an old instance.
  *
  * <p>If new instances were ready without the group's state, the rollout would stop all instances that have the state.
- * So a failure to ask never counts as proof that no group runs. Yet an instance cannot always wait for a group. In the
+ * So a timeout never counts as proof that no group runs. Yet an instance cannot always wait for a group. In the
  * first rollout, the old instances have no node and prevent a bootstrap, and they stay until the new instances are
  * ready.
  *
@@ -135,7 +135,8 @@ public final class RolloutReadiness {
 
     /**
      * Records a sign that a group exists: an instance knows a leader, or runs a node to which this instance cannot
-     * talk. Both the wait for early readiness and the patience begin again.
+     * talk. {@code RecordSearch} also calls this method while it yields, and until the stored data has proved usable.
+     * Both the wait for early readiness and the patience begin again.
      */
     public void signOfGroup() {
         wasCalled = false;

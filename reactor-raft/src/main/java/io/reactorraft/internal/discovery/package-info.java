@@ -15,7 +15,8 @@
  *     as a member      ListWatch                            RecordWatch
  *                            │                                    │
  *                            ▼                                    ▼
- *   discovery          GroupSource, Decision, EndOfMembership     the contract of a source
+ *   discovery          GroupSource                          the contract of a source
+ *                      Decision, EndOfMembership            the results of a source
  *                      Questions, Answer                    asking other instances
  *                      FirstSnapshot, Inheritance           beginning a group
  *                      Instance, InstanceState              kept across memberships

@@ -165,7 +165,7 @@ final class Blobs {
         BlobName claims = record.hasClaimsBase()
                 ? record.getClaimsBase()
                 : BlobName.newBuilder()
-                        .setPosition(Positions.of(own.getFirstTerm(), own.getIndex() - 1))
+                        .setPosition(StatePositions.of(own.getFirstTerm(), own.getIndex() - 1))
                         .build();
         return calls.names()
                 .flatMapIterable(names -> names)
@@ -179,8 +179,8 @@ final class Blobs {
         Matcher name = NAME.matcher(record);
         return name.matches()
                 && !name.group(4).equals(named.getWriter())
-                && !Positions.isNewer(
-                        Positions.of(Long.parseLong(name.group(2)), Long.parseLong(name.group(3))),
+                && !StatePositions.isNewer(
+                        StatePositions.of(Long.parseLong(name.group(2)), Long.parseLong(name.group(3))),
                         named.getPosition());
     }
 }

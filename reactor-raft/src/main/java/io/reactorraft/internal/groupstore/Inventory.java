@@ -43,7 +43,7 @@ record Inventory(StatePosition position, SortedMap<String, Claimant.Claims> part
                 changes.add(part.commands());
             }
         });
-        return new Inventory(Positions.of(view), parts, changes);
+        return new Inventory(StatePositions.of(view), parts, changes);
     }
 
     /** Returns whether any process holds a grant, such as a lock. */

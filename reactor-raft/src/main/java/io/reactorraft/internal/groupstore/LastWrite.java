@@ -137,7 +137,7 @@ public final class LastWrite {
 
     /** Returns whether the saved state covers the leader's whole log, so that no member can have a newer state. */
     private static boolean isFinal(BlobName saved, AppliedView state, long lastIndex) {
-        return state.index() >= lastIndex && saved.getPosition().equals(Positions.of(state));
+        return state.index() >= lastIndex && saved.getPosition().equals(StatePositions.of(state));
     }
 
     /**
@@ -162,8 +162,8 @@ public final class LastWrite {
      * least as new, or if the state cannot be captured.
      */
     private Mono<BlobName> save(AppliedView state) {
-        StatePosition position = Positions.of(state);
-        if (!Positions.isNewer(
+        StatePosition position = StatePositions.of(state);
+        if (!StatePositions.isNewer(
                 position, store.record().latest().record().getState().getPosition())) {
             return Mono.empty();
         }

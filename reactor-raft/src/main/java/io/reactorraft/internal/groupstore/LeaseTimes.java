@@ -5,7 +5,8 @@ import java.time.Duration;
 /**
  * The durations of a group's lease, on which the leader and the waiting instances must agree. The leader stops serving
  * after {@link #SERVING}, and other instances wait at least for the longer {@link #LEASE}, so two groups never serve at
- * once. Each process measures these durations with its own monotonic clock.
+ * once. Each process measures these durations with its own monotonic clock. The leader also checks its wall clock, and
+ * an instance that has not watched the record takes the record's age from the store's clock.
  */
 public final class LeaseTimes {
 

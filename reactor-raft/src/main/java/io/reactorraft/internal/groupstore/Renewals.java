@@ -151,7 +151,7 @@ final class Renewals {
         return tried;
     }
 
-    /** Renews now, or right after the write that is under way. */
+    /** Renews now, or right after the write that is under way. The pause after a failure is not cut short. */
     void renewSoon() {
         isRenewalRequested = true;
         if (isIdle) {

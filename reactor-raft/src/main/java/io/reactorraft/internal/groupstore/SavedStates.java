@@ -17,8 +17,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Serializes the group's state for the store, and loads a saved state back into the state machines. Members keep no
- * data on their disks, so the saved state is the only copy that outlasts all instances. {@link StateSaver} and
+ * Serializes the group's state for the store, and loads a saved state back into the state machines. Members have only
+ * temporary files, so the saved state is the only copy that outlasts all instances. {@link StateSaver} and
  * {@link LastWrite} decide when to save, and {@code Takeover} decides when to load.
  *
  * <p><b>Threads.</b> The state machines are called on the apply thread. Results are emitted on the control queue.
@@ -54,7 +54,7 @@ public final class SavedStates {
                 .captureAs(SnapshotMetadata.newBuilder()
                         .setGroupId(context.groupId())
                         .setIndex(view.index())
-                        .setTerm(Positions.of(view).getFirstTerm())
+                        .setTerm(StatePositions.of(view).getFirstTerm())
                         .setConfState(view.roster().confState())
                         .setGroup(group)
                         .build());

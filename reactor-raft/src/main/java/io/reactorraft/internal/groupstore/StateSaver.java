@@ -64,7 +64,7 @@ final class StateSaver {
      * not replace a newer save.
      */
     static GroupRecord.Builder publish(GroupRecord.Builder record, BlobName state) {
-        return Positions.isNewer(state.getPosition(), record.getState().getPosition())
+        return StatePositions.isNewer(state.getPosition(), record.getState().getPosition())
                 ? record.setState(state).setStateIsFinal(false)
                 : record;
     }
@@ -85,7 +85,7 @@ final class StateSaver {
     void renewed(GroupRecord record, Inventory now) {
         Save saved = latest;
         boolean isPublished = saved != null
-                && !Positions.isNewer(
+                && !StatePositions.isNewer(
                         saved.name().getPosition(), record.getState().getPosition());
         if (saved != null && isPublished && saved.changes().equals(now.changes())) {
             unsavedNanos = null;
@@ -134,7 +134,7 @@ final class StateSaver {
         AppliedView view = member.applier().view();
         return store.states()
                 .capture(view)
-                .flatMap(bytes -> store.blobs().write(Blobs.STATE, Positions.of(view), member.id(), bytes));
+                .flatMap(bytes -> store.blobs().write(Blobs.STATE, StatePositions.of(view), member.id(), bytes));
     }
 
     private void ended(String why) {

@@ -206,7 +206,10 @@ final class NodeStop {
         return parts.applier().end(why);
     }
 
-    /** Polls once per heartbeat interval until the condition holds or the time is over. */
+    /**
+     * Polls every 20 ms, or once per heartbeat interval if that is shorter, until the condition holds or the time is
+     * over.
+     */
     private Mono<Void> until(BooleanSupplier reached, Duration patience) {
         Duration beat = shortest(node.config().heartbeatInterval(), Duration.ofMillis(20));
         return Flux.interval(Duration.ZERO, beat, node.threads().timers())

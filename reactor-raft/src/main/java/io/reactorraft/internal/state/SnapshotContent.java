@@ -85,7 +85,7 @@ public final class SnapshotContent {
         });
     }
 
-    /** Extracts one state machine's data from the whole snapshot. It is used once. */
+    /** Extracts one state machine's data from the whole snapshot. Each subscription has its own instance. */
     private final class Cut {
         private final ByteString.Output sessions = ByteString.newOutput();
         private boolean partsAreOver = group.getPartsCount() == 0;

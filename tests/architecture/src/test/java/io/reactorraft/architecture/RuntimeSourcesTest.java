@@ -105,6 +105,9 @@ class RuntimeSourcesTest {
                     files.filter(each -> each.toString().endsWith(".java")).toList()) {
                 String name = file.getFileName().toString().replace(".java", "");
                 if (!name.equals("package-info")) {
+                    assertThat(sources)
+                            .as("one name means one class of the runtime")
+                            .doesNotContainKey(name);
                     sources.put(name, Files.readString(file));
                 }
             }

@@ -24,8 +24,8 @@ import reactor.core.publisher.Mono;
  *
  * <p>Raft alone cannot tell a dead voter from a slow voter, and never notices a second group. So each round tells the
  * member's node which addresses are listed, and asks the listed instances that are not known to be members. The watch
- * emits a {@link EndOfMembership} if a majority of the voters is gone, if it meets a younger group, or if a joining member
- * finds no leader. To the other members a departure looks like a crash, so it is always safe.
+ * emits an {@link EndOfMembership} if a majority of the voters is gone, if it meets a younger group, or if a joining
+ * member finds no leader. To the other members that end looks like a crash, so it is always safe.
  *
  * <p><b>Threads.</b> The control queue.
  */
@@ -109,7 +109,7 @@ final class ListWatch {
                 .toList();
     }
 
-    /** Processes the answers, and returns a departure if they show a younger group. Returns null otherwise. */
+    /** Processes the answers, and returns a reason to leave if they show a younger group. Returns null otherwise. */
     private @Nullable EndOfMembership processAnswers(List<Answer> answers) {
         for (Answer answer : answers) {
             SearchNote note = answer.note();
@@ -148,7 +148,7 @@ final class ListWatch {
         return null;
     }
 
-    /** Returns a departure if the member has no leader and should stop waiting for a leader. Returns null otherwise. */
+    /** Returns a reason to leave if the member should stop waiting for a leader. Returns null otherwise. */
     private @Nullable EndOfMembership check() {
         long now = instance.nanoTime();
         if (hasLeader()) {

@@ -170,7 +170,7 @@ final class MembershipRun<C, R> {
         return source().search(questions)
                 .flatMap(decision -> enter(opened, decision))
                 .flatMap(node -> Mono.firstWithSignal(endOf(node), source().watch(node, questions))
-                        .flatMap(departure -> giveUp(node, departure)));
+                        .flatMap(ending -> giveUp(node, ending)));
     }
 
     /** Prepares the state for a join or a bootstrap, and then starts the member's node. */
@@ -262,15 +262,15 @@ final class MembershipRun<C, R> {
      * for the apply thread. The next group knows nothing of this group's locks, so it could grant a lock whose former
      * holder still works.
      */
-    private Mono<Void> giveUp(LocalNode<C, R> node, EndOfMembership departure) {
-        LOG.warn("{} {}. The process goes on, and searches for a group", instance.logPrefix(id), departure.reason());
+    private Mono<Void> giveUp(LocalNode<C, R> node, EndOfMembership ending) {
+        LOG.warn("{} {}. The process goes on, and searches for a group", instance.logPrefix(id), ending.reason());
         isOver = true;
         instance.count(Metric.MEMBERSHIPS_ENDED);
         instanceState
                 .reports()
                 .waits(
                         id,
-                        "Its member " + departure.reason()
+                        "Its member " + ending.reason()
                                 + ". It searches again once its held work and its state machine"
                                 + " have returned. If that takes long, take a thread dump.",
                         List.of(),
@@ -280,7 +280,7 @@ final class MembershipRun<C, R> {
         node.groupMembers().abandon();
         // This completes after all signals that the ended member has queued.
         Mono<Void> signalled = Mono.<Void>empty().hide().subscribeOn(instance.signals());
-        GroupOrigin younger = departure.yieldsTo();
+        GroupOrigin younger = ending.yieldsTo();
         return Mono.when(owner.cancelWork(), node.stop())
                 .then(signalled)
                 .then(node.applier().remains())

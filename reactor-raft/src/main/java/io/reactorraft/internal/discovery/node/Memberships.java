@@ -110,7 +110,7 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
 
     /**
      * Begins the first membership. Completes once the port is bound, or once the first try to find the instance's
-     * address has failed. It does not wait for a group.
+     * address has failed. Only a standalone node waits until it has bootstrapped its group.
      */
     Mono<Void> start() {
         InstanceSettings settings = instance.settings();

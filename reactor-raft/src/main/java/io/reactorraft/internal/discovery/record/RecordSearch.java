@@ -7,8 +7,8 @@ import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.InstanceState;
 import io.reactorraft.internal.discovery.Questions;
 import io.reactorraft.internal.groupstore.LeaseTimes;
-import io.reactorraft.internal.groupstore.Positions;
 import io.reactorraft.internal.groupstore.RecordVersion;
+import io.reactorraft.internal.groupstore.StatePositions;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.internal.groupstore.UnreadableException;
 import io.reactorraft.proto.GroupOrigin;
@@ -311,9 +311,10 @@ public final class RecordSearch {
             return answer.group() == null || seen.record().getOrigin().equals(answer.group());
         }
         StatePosition other =
-                Positions.of(note.getRank().getFirstTerm(), note.getRank().getIndex());
-        return Positions.isNewer(other, Positions.of(instanceState.machines().held()))
-                && Positions.isNewer(other, seen.record().getState().getPosition());
+                StatePositions.of(note.getRank().getFirstTerm(), note.getRank().getIndex());
+        return StatePositions.isNewer(
+                        other, StatePositions.of(instanceState.machines().held()))
+                && StatePositions.isNewer(other, seen.record().getState().getPosition());
     }
 
     /** Updates the readiness, the reachability and the explanation for operators after a round that has to wait. */

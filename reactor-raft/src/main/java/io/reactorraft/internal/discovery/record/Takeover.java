@@ -8,8 +8,8 @@ import io.reactorraft.internal.discovery.Inheritance;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.discovery.KeptMachines;
 import io.reactorraft.internal.groupstore.LeaseTimes;
-import io.reactorraft.internal.groupstore.Positions;
 import io.reactorraft.internal.groupstore.RecordVersion;
+import io.reactorraft.internal.groupstore.StatePositions;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
@@ -44,7 +44,8 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
         GroupRecord.Builder record = seen.record().toBuilder();
         // This instance has the state of a later group than the record names, so the store has lost writes. The stored
         // claims are out of date, and must not override the claims in that state.
-        if (Positions.of(machines.held()).getFirstTerm() > record.getOrigin().getFirstTerm()) {
+        if (StatePositions.of(machines.held()).getFirstTerm()
+                > record.getOrigin().getFirstTerm()) {
             store.health().turnedBack("is older than the state of this instance");
             record.clearClaims().clearClaimsBase();
         }
@@ -65,7 +66,7 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
      * reset the group, its name is removed from the next record.
      */
     private Mono<Void> loadIfNewer(GroupRecord.Builder record) {
-        if (!Positions.isNewer(record.getState().getPosition(), Positions.of(machines.held()))) {
+        if (!StatePositions.isNewer(record.getState().getPosition(), StatePositions.of(machines.held()))) {
             return Mono.empty();
         }
         return store.states()

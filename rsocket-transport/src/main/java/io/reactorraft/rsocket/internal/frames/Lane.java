@@ -5,7 +5,7 @@ import io.reactorraft.spi.Metric;
 
 /**
  * The classes of messages. Each class has its own channel and bounded queue on the connection to a peer, so that bulk
- * data neither displaces nor delays the messages that sustain a leadership.
+ * data neither displaces nor takes priority over the messages that sustain a leadership.
  *
  * <p>Order is kept within a lane. Across them it need not be: a heartbeat that overtakes appends tells of a commit no
  * higher than what the follower has acknowledged already, and MSG_TIMEOUT_NOW is sent to nobody whose log is behind.

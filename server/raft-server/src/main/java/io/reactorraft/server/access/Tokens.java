@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The callers that a token file admits. Each line is {@code TOKEN|sha256:HEX|cert:CN ROLE [NAME]}. The class keeps only
- * hashes, and always compares all of them in constant time. It is immutable.
+ * The callers that a token file admits. Each line is {@code TOKEN|sha256:HEX|cert:CN ROLE [NAME]}. The class keeps
+ * tokens only as hashes, and always compares all of them in constant time. It is immutable.
  */
 public final class Tokens {
 

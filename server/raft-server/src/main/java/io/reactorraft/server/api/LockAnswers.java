@@ -10,7 +10,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Waits a limited time for the answer to a session's request. An answer other than DONE becomes a {@link Problem} that
- * tells the client what to do next.
+ * tells the client what to do next. But {@link #ofEnd} and {@link #ofRelease} accept every answer.
  */
 public final class LockAnswers {
 

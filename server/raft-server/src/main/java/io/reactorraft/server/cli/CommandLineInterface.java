@@ -264,7 +264,7 @@ public final class CommandLineInterface {
         boolean version;
     }
 
-    /** Parses only the flag that names the settings file, and ignores all other flags. */
+    /** Parses only the flags that name the settings file and the profile, and ignores all other flags. */
     @Command
     private static final class FileOnly {
         @Option(names = "--config")

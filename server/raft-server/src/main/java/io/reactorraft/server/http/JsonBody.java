@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads the body of a request for an action. It accepts only JSON, and refuses requests from the pages of other sites.
+ * Reads the body of a request for an action. It accepts only JSON, which a form on another site's page cannot send. A
+ * POST route that needs no body must call {@link #refuseOtherPages}, which checks the request's origin.
  */
 final class JsonBody {
 

@@ -3,7 +3,10 @@ package io.reactorraft.server.http;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerResponse;
 
-/** The response of a route: an {@link Answer} at once, or an {@link EventStream} without an end. */
+/**
+ * The response of a route: an {@link Answer} at once, a {@link ByteStream} of unknown length, or an {@link EventStream}
+ * without an end.
+ */
 interface Reply {
 
     /**

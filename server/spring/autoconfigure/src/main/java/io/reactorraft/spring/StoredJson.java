@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the JSON in the log, whichever version of Jackson wrote it. Works on names and values, so both versions share
- * it.
+ * Checks that a value can be read back from its JSON, and helps to read JSON that was written with other settings. It
+ * works on names and values, so both versions of Jackson share it.
  */
 final class StoredJson {
     private static final Pattern FOR_TYPES =

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Estimates the log's present time: the time in a reply of the group, plus the time that has passed since the reply
- * arrived. Jobs go by the log's time, so that an instance with a fast clock cannot use up future firings. A clock that
- * starts at 0 serves as a stopwatch. Immutable.
+ * arrived. Jobs go by the log's time, so that an owner's fast clock cannot use up future firings. The fast clock of the
+ * group's leader still can: see {@link JobPlan#standsStill}. A clock that starts at 0 serves as a stopwatch. Immutable.
  *
  * @param toldMillis the log's time in the reply
  * @param toldAtNanos when the reply arrived, by {@link Workers#nanoTime}

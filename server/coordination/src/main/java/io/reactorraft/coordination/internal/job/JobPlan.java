@@ -116,6 +116,7 @@ final class JobPlan {
             return command.setBegin(begin(JobBegin.Cause.REPEAT));
         }
         // An operator's request is for a run at once, so it waits neither for a retry nor for the end of a pause.
+        // The requested run replaces a failed last run, whose remaining retries are then dropped.
         if (known.getRequested() != 0) {
             return command.setBegin(begin(JobBegin.Cause.REQUEST));
         }

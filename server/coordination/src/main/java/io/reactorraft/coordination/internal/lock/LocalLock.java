@@ -36,7 +36,7 @@ public final class LocalLock implements FencedLock {
     private final ThreadHolds threads;
     private final @Nullable AcquireTimeout patience;
 
-    /** The locks under which work runs, as they are kept in its Reactor context. */
+    /** One lock under which work runs. The work's Reactor context holds the set of these locks. */
     private record Held(LockOwner owner, String name) {}
 
     /** @param patience null: {@link #within} was not called */

@@ -55,7 +55,7 @@ public final class Watchdog extends FilterInputStream {
                 pause);
     }
 
-    /** Closes the stream if it has stalled. Each poll calls this method. */
+    /** Closes the stream if it has stalled or is no longer wanted. Each poll calls this method. */
     void check() {
         Long since = waitingSinceNanos;
         boolean late = since != null && nanoTime.getAsLong() - since > patience.toNanos();

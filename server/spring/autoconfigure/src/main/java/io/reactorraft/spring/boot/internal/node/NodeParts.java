@@ -12,8 +12,8 @@ import io.reactorraft.spring.boot.internal.form.Form;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
- * Gives the node's builder the services that the application defines as beans, in place of those on the class path. A
- * group of one has no transport and no files.
+ * Gives the node's builder the services that the application defines as beans, in place of those on the class path.
+ * With discovery, it refuses a bean of a transport or a store. A group of one has no transport and no files.
  */
 public record NodeParts(ListableBeanFactory beans, Form form) implements RaftNodeBuilderCustomizer {
 

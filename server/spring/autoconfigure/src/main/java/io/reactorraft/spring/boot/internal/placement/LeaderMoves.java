@@ -9,7 +9,7 @@ import reactor.core.publisher.Mono;
  * member transfers the Raft leadership, and a client of servers uses {@code ClientMoves}.
  */
 public interface LeaderMoves {
-    /** Never moves the leadership. It is for an application that has its own {@code RaftLeadership} bean. */
+    /** Never moves the leadership. It is for a client of servers that has its own {@code RaftLeadership} bean. */
     LeaderMoves NONE = new LeaderMoves() {
         @Override
         public boolean canLead(String instance) {

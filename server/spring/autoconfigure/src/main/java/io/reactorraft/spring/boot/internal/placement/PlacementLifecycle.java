@@ -14,7 +14,10 @@ public final class PlacementLifecycle implements SmartLifecycle {
     private final Supplier<Optional<JobPlacement>> placement;
     private volatile Disposable running = Disposables.disposed();
 
-    /** Takes a supplier that is called at the start. Its result is empty if there can be no other instances. */
+    /**
+     * Takes a supplier that is called at the start. Its result is empty if there can be no other instances, or if there
+     * is no unique coordination to use.
+     */
     public PlacementLifecycle(Supplier<Optional<JobPlacement>> placement) {
         this.placement = placement;
     }

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * by its index. The order decides which state is saved, loaded or removed, and which instance should begin the next
  * group.
  */
-public final class Positions {
+public final class StatePositions {
 
     private static final Comparator<StatePosition> ORDER =
             Comparator.comparingLong(StatePosition::getFirstTerm).thenComparingLong(StatePosition::getIndex);
 
-    private Positions() {}
+    private StatePositions() {}
 
     public static StatePosition of(long firstTerm, long index) {
         return StatePosition.newBuilder()
