@@ -176,8 +176,11 @@ public interface RaftNode<C, R> {
 
     /**
      * Runs work only while this node leads. The work is subscribed to on the signal thread when a leadership begins,
-     * and cancelled when it is lost. It begins again with the next leadership, in a later term. This Flux emits what
-     * the work emits, on the same thread.
+     * and cancelled when it is lost. It begins again with the next leadership. This Flux emits what the work emits,
+     * on the same thread.
+     *
+     * <p>The work may also begin again in the same term: after a handover that has failed or, with a database, when the
+     * leader renews a lease that had run out.
      *
      * <p>When leadership is lost, {@code cancel()} of the work has <em>returned</em> before {@link #leadership} shows
      * the loss. But work on other threads may go on for longer, and this node may learn late that it has lost
@@ -185,8 +188,8 @@ public interface RaftNode<C, R> {
      * token.
      *
      * <p>An error of the work, or of the function {@code work}, ends this Flux, and the node goes on leading. Work that
-     * completes is not begun again in the same leadership. When the node stops, the work is cancelled and this Flux
-     * completes.
+     * completes is not begun again while the leadership lasts without such a break. When the node stops, the work is
+     * cancelled and this Flux completes.
      */
     <T> Flux<T> whileLeader(Function<? super Leadership, ? extends Publisher<? extends T>> work);
 

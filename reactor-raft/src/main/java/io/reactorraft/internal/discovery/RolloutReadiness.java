@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It has seen no sign of a group for a long time, which is called its patience.
  * </ul>
  *
- * <p>Both searches, and the watch of the list, report the result of their rounds here.
+ * <p>Both searches, and the watch of the list, report the result of their rounds here. The <i>settle time</i> is how
+ * long an instance waits before it may bootstrap a group, so that every list of instances names it by then.
  *
  * <p><b>Threads.</b> The control queue. {@link #isReady} and {@link #caughtUp} may be called on any thread.
  */
@@ -135,8 +136,9 @@ public final class RolloutReadiness {
 
     /**
      * Records a sign that a group exists: an instance knows a leader, or runs a node to which this instance cannot
-     * talk. {@code RecordSearch} also calls this method while it yields, and until the stored data has proved usable.
-     * Both the wait for early readiness and the patience begin again.
+     * talk. {@code RecordSearch} also calls this method until the stored data has proved usable, and while this
+     * instance leaves the takeover to other instances, which may have a newer state or be easier to reach. Both the
+     * wait for early readiness and the patience begin again.
      */
     public void signOfGroup() {
         wasCalled = false;
@@ -155,7 +157,9 @@ public final class RolloutReadiness {
 
     /**
      * Returns whether a list has named this instance, or has had the whole settle time to do so. Readiness waits for
-     * that, so that {@link Listing} can recognise a list that names only ready instances.
+     * that, so that {@link Listing} can recognise a list that names only ready instances. Such a list hides
+     * starting and stopping instances, which may have a group. {@link Listing#bars} then keeps a new instance from
+     * bootstrapping a second group.
      */
     private boolean isListKnown() {
         return listing.wasListed() || listing.wasOverdue();

@@ -10,6 +10,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A renewal restarts all three durations. They differ in how they treat failures of the store, so that an outage
  * does not get a living group replaced, and a single failed call does not restart the whole wait for a dead group.
+ * Each duration serves one decision:
+ *
+ * <ul>
+ *   <li>{@code unrenewedFor} decides whether the group's work is over, so that a takeover is safe
+ *       ({@link RecordVersion#isOverFor}). Failed calls do not restart this duration.
+ *   <li>{@code undisturbedFor} decides whether the leader has had time to renew, before a member gives its group up or
+ *       a searching instance takes over ({@link RecordVersion#hasExpired}). It restarts after any failed call.
+ *   <li>{@code watchedFor} decides when a searching instance stops yielding ({@link RecordVersion#hasYieldedFor}). To
+ *       yield is to leave the takeover to other instances, such as surviving members that may have a newer state. This
+ *       duration restarts after a failed write, or after a failed read if the record was unseen for more than a lease.
+ * </ul>
  *
  * <p><b>Threads.</b> Runs on the control queue.
  */

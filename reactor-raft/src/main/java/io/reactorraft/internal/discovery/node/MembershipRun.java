@@ -304,8 +304,9 @@ final class MembershipRun<C, R> {
     }
 
     /**
-     * Closes the membership because the process stops. In between, the source may save the state in the store. The port
-     * still answers during that save, so that other instances wait for the state.
+     * Closes the membership because the process stops. After the member has stopped and before the port closes, the
+     * source may save the state in the store. The port still answers during that save, so that other instances wait for
+     * the state.
      */
     Mono<Void> stop() {
         return close(Mono.defer(() -> source == null ? Mono.<Void>empty() : source().leave(member))
@@ -333,7 +334,9 @@ final class MembershipRun<C, R> {
     /** Returns the note that describes this instance at this moment, for both questions and answers. */
     private SearchNote note() {
         Program program = machines.program();
-        // A doubtful list bars only an instance that has never been a member.
+        // A list may hide a running group if it has not named this instance although the settle time is over, or named
+        // it only once it was ready. This instance is then barred from bootstrapping, unless it has been a member
+        // before. A barred instance may still join a group, and agree to another instance's bootstrap.
         boolean isBarred = instanceState.listing().bars() && owner.highestTerm() == 0;
         SearchNote.Builder note = SearchNote.newBuilder()
                 .setPhase(announcedPhase())

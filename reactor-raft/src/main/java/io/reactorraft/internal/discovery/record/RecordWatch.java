@@ -35,7 +35,8 @@ public final class RecordWatch {
 
     /**
      * The leader treats a member as gone after this much silence, since there is no list of instances that could tell.
-     * A session with the default time has run out by then.
+     * By then, the session that holds the silent process's locks and named leaderships has run out, if that session has
+     * the default time of 15 s.
      */
     public static final Duration GONE_AFTER = Duration.ofSeconds(30);
 
@@ -175,6 +176,8 @@ public final class RecordWatch {
      * Gives the member the addresses that count as listed, which discovery by a list would take from DNS. The leader
      * omits members that have been silent for {@link #GONE_AFTER}, which leads to their removal. A member without a
      * leader lists no address, because it waits for the lease to run out and not for particular voters to return.
+     * With the empty list, {@code MissingVoters} counts every unreachable voter as gone, and so does not raise its
+     * alarm {@code NO_MAJORITY}. The empty list removes no member, because only a leader removes members.
      */
     private void updateListedMembers() {
         long now = instance.nanoTime();

@@ -11,7 +11,9 @@ import reactor.core.publisher.Mono;
  * The application's code for a job: either a blocking task or a publisher. {@link ThreadTurn} runs both kinds.
  *
  * <p>The coordination takes a {@link CancellationException} to mean that a run was broken off, and any other error to
- * mean that the run has failed. Repeats and retries depend on that difference, which the static methods preserve.
+ * mean that the run has failed. The job's option {@code repeats} says how often a broken-off run is begun again, and
+ * {@code retries} says how often a failed run is tried again after a delay. Both are 0 by default. The static methods
+ * keep the two outcomes apart, so that the right option applies.
  */
 sealed interface JobWork {
     /** Work whose run is over when the task returns. */

@@ -16,7 +16,13 @@ import reactor.core.publisher.Sinks;
  */
 public final class CampaignPolicy {
     private final NamedLeaderships.Candidate candidate;
+
+    /**
+     * Delays a withdrawal, which is its argument, until a gap between the guarded calls of this name: see
+     * {@link LeaderCalls#between}. The candidate uses this operator when it gives way to a waiting instance.
+     */
     private final UnaryOperator<Mono<Void>> afterCalls;
+
     private final Sinks.Many<Boolean> fit = Sinks.many().replay().latestOrDefault(true);
     private Wish wish = Wish.NONE;
     private boolean isStarted;
@@ -73,8 +79,9 @@ public final class CampaignPolicy {
     }
 
     /**
-     * Leaves the campaign to a remembered job for as long as the result is subscribed to. The coordination can move a
-     * leadership to spread the jobs only if jobs alone campaign for it.
+     * Notes that a remembered job campaigns for this leadership, for as long as the result is subscribed to. Meanwhile
+     * this policy withdraws its own candidate, unless this instance is outranked, and the instance competes through the
+     * job. The coordination can move a leadership to spread the jobs only if jobs alone campaign for it.
      */
     public Mono<Void> leaveToJob() {
         return Mono.using(() -> countJobs(1), count -> Mono.never(), count -> countJobs(-1));
