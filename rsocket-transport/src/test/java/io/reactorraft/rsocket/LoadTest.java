@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.reactorraft.proto.Entry;
-import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
-import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.rsocket.fixtures.LogCapture;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.Metric;
-import io.reactorraft.spi.Transport;
 import io.reactorraft.testkit.TransportNode;
 import io.rsocket.frame.FrameHeaderCodec;
 import java.io.IOException;
@@ -23,7 +20,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 class LoadTest {
@@ -40,10 +36,8 @@ class LoadTest {
             Cluster.introduce(a, b, c);
             InOrder atB = new InOrder(2 * count);
             InOrder atA = new InOrder(count);
-            b.leave();
-            a.leave();
-            b.transport().join(TransportNode.GROUP, atB);
-            a.transport().join(TransportNode.GROUP, atA);
+            b.ear().onMessage(atB::receive);
+            a.ear().onMessage(atA::receive);
 
             Thread others = new Thread(() -> {
                 for (long index = 1; index <= count; index++) {
@@ -156,8 +150,8 @@ class LoadTest {
                 .build();
     }
 
-    /** Counts messages and checks the order of each sender, without keeping them. */
-    private static final class InOrder implements Transport.Receiver {
+    /** Counts messages and checks the order of each sender. */
+    private static final class InOrder {
         private final CountDownLatch missing;
         private final Map<String, Long> last = new ConcurrentHashMap<>();
         private final AtomicLong outOfOrder = new AtomicLong();
@@ -166,31 +160,12 @@ class LoadTest {
             missing = new CountDownLatch(count);
         }
 
-        @Override
-        public void receive(Message message) {
+        void receive(Message message) {
             Long before = last.put(message.getFrom(), message.getIndex());
             if (message.getIndex() != (before == null ? 1 : before + 1)) {
                 outOfOrder.incrementAndGet();
             }
             missing.countDown();
-        }
-
-        @Override
-        public void unreachable(String peerId) {
-            outOfOrder.incrementAndGet();
-        }
-
-        @Override
-        public void met(Member peer) {}
-
-        @Override
-        public Mono<ByteBuffer> request(ByteBuffer body) {
-            return Mono.empty();
-        }
-
-        @Override
-        public Mono<Void> snapshot(SnapshotMetadata metadata, Flux<ByteBuffer> content) {
-            return Mono.empty();
         }
 
         void awaitAll() {
