@@ -69,7 +69,10 @@ public enum Form {
                 .orElse(true);
     }
 
-    /** Whether the group remembers jobs. A group with fixed members has to ask, since the coordination's part closes its way back. */
+    /**
+     * Returns whether the group remembers jobs. With fixed members, the user has to turn the memory on. The memory adds
+     * the coordination's part to their durable log, and a program without that part cannot apply the log afterwards.
+     */
     public boolean remembersJobs(Environment environment) {
         return Binder.get(environment).bind(MEMORY_PROPERTY, Boolean.class).orElse(this != FIXED);
     }
