@@ -30,6 +30,10 @@ class ScheduledJobTest {
         private final CompletableFuture<Firing> reactive = new CompletableFuture<>();
         private final CompletableFuture<String> observed = new CompletableFuture<>();
 
+        CompletableFuture<String> observed() {
+            return observed;
+        }
+
         CompletableFuture<Void> bothRan() {
             return CompletableFuture.allOf(blocking, reactive);
         }
@@ -75,7 +79,7 @@ class ScheduledJobTest {
                             .get("raft.job.overdue")
                             .gauges())
                     .hasSize(2);
-            assertThat(context.getBean(Jobs.class).observed)
+            assertThat(context.getBean(Jobs.class).observed())
                     .succeedsWithin(SOON)
                     .as("the observation in Reactor's context")
                     .isEqualTo("tasks.scheduled.execution");
