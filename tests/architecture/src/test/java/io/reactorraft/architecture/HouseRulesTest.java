@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
@@ -71,7 +70,7 @@ class HouseRulesTest {
     @Test
     void everyPackageOfTheRuntimeIsALayer() {
         assertThat(CODE.getPackage("io.reactorraft.internal").getSubpackagesInTree())
-                .extracting(JavaPackage::getRelativeName)
+                .extracting(each -> each.getName().substring("io.reactorraft.internal.".length()))
                 .containsExactlyInAnyOrderElementsOf(Layers.OF_THE_RUNTIME);
     }
 
