@@ -91,7 +91,7 @@ public final class Reloaded<T> {
     public Disposable watch() {
         return Flux.interval(POLL_INTERVAL, RaftSchedulers.timers())
                 .onBackpressureDrop()
-                .concatMap(tick -> Mono.fromRunnable(this::poll).subscribeOn(RaftSchedulers.blocking()), 0)
+                .concatMap(tick -> Mono.fromRunnable(this::look).subscribeOn(RaftSchedulers.blocking()), 0)
                 .subscribe(null, error -> LOG.warn("{} is no longer read again: {}", source, error.toString()));
     }
 
@@ -99,7 +99,7 @@ public final class Reloaded<T> {
      * Checks the files once, and may block. Files are replaced one after the other, so unusable files are reported only
      * if they are still unusable at the next poll.
      */
-    public synchronized void poll() {
+    public synchronized void look() {
         Made<T> before = made;
         Object version;
         try {

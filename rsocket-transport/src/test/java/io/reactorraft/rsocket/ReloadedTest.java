@@ -34,10 +34,10 @@ class ReloadedTest {
     void aSourceThatFailsForAWhileIsReadAgain() {
         versions.addAll(List.of("old", FAILS, FAILS, "new"));
         reloaded.first().block();
-        reloaded.poll();
-        reloaded.poll();
+        reloaded.look();
+        reloaded.look();
         assertThat(reloaded.now()).isEqualTo("old");
-        reloaded.poll();
+        reloaded.look();
         assertThat(reloaded.now()).isEqualTo("new");
     }
 }

@@ -18,11 +18,11 @@ class RenewedFilesTest {
         SslContext valid = contexts.first().block(Duration.ofMinutes(1));
 
         authority.expired("n1", "localhost");
-        contexts.poll();
+        contexts.look();
         assertThat(contexts.now()).isSameAs(valid);
 
         authority.issue("n1", "localhost");
-        contexts.poll();
+        contexts.look();
         assertThat(contexts.now()).isNotSameAs(valid);
     }
 }
