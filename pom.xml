@@ -669,6 +669,8 @@
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <detectJavaApiLink>false</detectJavaApiLink>
+            <!-- There is no site to link to, and the plugin would start Maven again for each module without Javadoc. -->
+            <detectOfflineLinks>false</detectOfflineLinks>
           </configuration>
         </plugin>
         <plugin>
