@@ -45,7 +45,7 @@ final class BugCampaign {
         if (kept == null || Files.notExists(kept)) {
             return;
         }
-        Map<String, String> digests = new LinkedHashMap<>(Map.of(CONTROL, sources.digest()));
+        Map<String, String> digests = new LinkedHashMap<>();
         for (SeededBug bug : bugs) {
             digests.put(bug.id(), sources.with(bug).digest());
         }
@@ -58,9 +58,6 @@ final class BugCampaign {
 
     void run(List<SeededBug> bugs, boolean control, int jobs) throws InterruptedException {
         ConcurrentLinkedQueue<Runnable> work = new ConcurrentLinkedQueue<>();
-        if (control && !results.containsKey(CONTROL)) {
-            work.add(() -> run(CONTROL, null));
-        }
         bugs.stream().filter(bug -> !results.containsKey(bug.id())).forEach(bug -> work.add(() -> run(bug.id(), bug)));
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < jobs; i++) {
@@ -78,11 +75,15 @@ final class BugCampaign {
         for (Thread thread : threads) {
             thread.join();
         }
+        // The control runs last and is never resumed, because the bugs' results decide which seeds it needs.
+        if (control) {
+            run(CONTROL, null);
+        }
     }
 
     private void run(String id, @Nullable SeededBug bug) {
         try {
-            add(trial.run(id, bug == null ? sources : sources.with(bug)));
+            add(bug == null ? trial.control(sources, results.values()) : trial.run(id, sources.with(bug)));
         } catch (BugException | IOException broken) {
             fail(id + ": " + broken.getMessage());
         } catch (RuntimeException broken) { // or the bugs after it would wait for another job
@@ -95,7 +96,7 @@ final class BugCampaign {
 
     private synchronized void add(BugResult result) throws IOException {
         results.put(result.id(), result);
-        if (kept != null) {
+        if (kept != null && !result.id().equals(CONTROL)) {
             Files.write(
                     kept,
                     result.toLines(),

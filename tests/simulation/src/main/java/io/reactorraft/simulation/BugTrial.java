@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ final class BugTrial {
     private static final Duration TEST_CLASS_LIMIT = Duration.ofSeconds(60);
 
     private final Materials materials;
-    private final Seeds seeds;
+    private final Effort effort;
 
     /**
      * What there is to run.
@@ -33,41 +34,70 @@ final class BugTrial {
     record Materials(@Nullable Path testClasses, @Nullable UnitTests tests, List<ScriptFile> scripts) {}
 
     /**
-     * How many seeds.
+     * How long the search for one bug goes on.
      *
-     * @param most each way of running seeds gets, until one of them notices something
-     * @param least each way gets, even where another has noticed something
+     * @param most the seeds that each layer and mode gets while no simulation has noticed the bug
+     * @param least the seeds that each layer and mode gets even if another one has noticed the bug
+     * @param stopsAtFirst whether the first suite that notices the bug ends the search
      */
-    record Seeds(long most, long least) {}
+    record Effort(long most, long least, boolean stopsAtFirst) {}
 
-    BugTrial(Materials materials, Seeds seeds) {
+    BugTrial(Materials materials, Effort effort) {
         this.materials = materials;
-        this.seeds = seeds;
+        this.effort = effort;
     }
 
     BugResult run(String id, CoreSources sources) throws IOException, BugException, InterruptedException {
         BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
         List<Finding> findings = new ArrayList<>();
         try (Patience patience = new Patience()) {
-            boolean isOfRuntime = sources.hasBrokenRuntime() || simulationOf(id).equals(BugResult.DISK);
-            if (!isOfRuntime) {
+            if (sources.hasBrokenRuntime() || simulationOf(id).equals(BugResult.DISK)) {
+                runtime(simulationOf(id), effort.most, core, patience, findings);
+            } else {
                 unitTests(core, patience, findings);
-            }
-            // Only the core's own tests have a record that breaks a tie.
-            if (!isOfRuntime && !id.startsWith("G")) {
-                scripts(sources, patience, findings);
-                simulation(core, patience, findings);
-            }
-            if (id.equals(BugCampaign.CONTROL)) {
-                runtime(BugResult.REPLICAS, core, patience, findings);
-                runtime(BugResult.DISK, core, patience, findings);
-                runtime(BugResult.DEPLOYMENT, core, patience, findings);
-                runtime(BugResult.STORE, core, patience, findings);
-            } else if (isOfRuntime) {
-                runtime(simulationOf(id), core, patience, findings);
+                // Only the core's own tests have a record that breaks a tie.
+                boolean needsRecord = id.startsWith("G");
+                if (!needsRecord && goesOn(findings)) {
+                    scripts(sources, patience, findings);
+                }
+                if (!needsRecord && goesOn(findings)) {
+                    simulation(effort.most, core, patience, findings);
+                }
             }
         }
         return new BugResult(id, sources.digest(), findings);
+    }
+
+    private boolean goesOn(Collection<Finding> findings) {
+        return !effort.stopsAtFirst || findings.stream().allMatch(finding -> finding.noticed() == null);
+    }
+
+    /**
+     * Runs all suites against the unpatched source. Each simulation goes up to the last seed that has noticed one of the
+     * bugs, because a seed that fails without the patch proves nothing about the patch.
+     */
+    BugResult control(CoreSources sources, Collection<BugResult> bugs)
+            throws IOException, BugException, InterruptedException {
+        BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
+        List<Finding> findings = new ArrayList<>();
+        try (Patience patience = new Patience()) {
+            unitTests(core, patience, findings);
+            scripts(sources, patience, findings);
+            List<String> layers = Trials.all().stream().map(Trials::toString).toList();
+            simulation(seedsOfControl(layers, bugs), core, patience, findings);
+            for (String suite : List.of(BugResult.REPLICAS, BugResult.DISK, BugResult.DEPLOYMENT, BugResult.STORE)) {
+                runtime(suite, seedsOfControl(List.of(suite), bugs), core, patience, findings);
+            }
+        }
+        return new BugResult(BugCampaign.CONTROL, sources.digest(), findings);
+    }
+
+    private long seedsOfControl(List<String> suites, Collection<BugResult> bugs) {
+        return bugs.stream()
+                .flatMap(bug -> bug.findings().stream())
+                .filter(finding -> finding.noticed() != null && suites.contains(finding.suite()))
+                .mapToLong(Finding::tried)
+                .reduce(Math.min(effort.least, effort.most), Math::max);
     }
 
     private static String simulationOf(String id) {
@@ -119,11 +149,11 @@ final class BugTrial {
         findings.add(new Finding(BugResult.SCRIPTS, tried, noticed.orElse(null)));
     }
 
-    private void runtime(String simulation, BrokenCore core, Patience patience, List<Finding> findings)
+    private void runtime(String simulation, long seeds, BrokenCore core, Patience patience, List<Finding> findings)
             throws InterruptedException {
         long tried = 0;
         Optional<String> noticed = Optional.empty();
-        while (noticed.isEmpty() && tried < seeds.most) {
+        while (noticed.isEmpty() && tried < seeds) {
             long seed = ++tried;
             noticed = patience.with(SEED_LIMIT, () -> core.seed(simulation, seed));
         }
@@ -131,12 +161,14 @@ final class BugTrial {
     }
 
     /** Seed by seed, every way of running one in turn, so that the one that notices a bug soonest ends it. */
-    private void simulation(BrokenCore core, Patience patience, List<Finding> findings) throws InterruptedException {
+    private void simulation(long seeds, BrokenCore core, Patience patience, List<Finding> findings)
+            throws InterruptedException {
         Map<Trials, Finding> found = new LinkedHashMap<>();
         List<Trials> open = new ArrayList<>(Trials.all());
         open.forEach(trials -> found.put(trials, new Finding(trials.toString(), 0, null)));
         boolean any = false;
-        for (long seed = 1; seed <= seeds.most && !open.isEmpty() && !(any && seed > seeds.least); seed++) {
+        long least = effort.stopsAtFirst ? 0 : effort.least;
+        for (long seed = 1; seed <= seeds && !open.isEmpty() && !(any && seed > least); seed++) {
             for (Trials trials : List.copyOf(open)) {
                 long current = seed;
                 Optional<String> noticed = patience.with(SEED_LIMIT, () -> core.seed(trials, current));

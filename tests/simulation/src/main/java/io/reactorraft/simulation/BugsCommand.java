@@ -66,6 +66,9 @@ final class BugsCommand implements Callable<Integer> {
                     "at least, for each layer and mode that has noticed nothing yet; unless given, ${DEFAULT-VALUE}")
     private long least = 20;
 
+    @Option(names = "--first", description = "leaves each bug as soon as one suite has noticed it")
+    private boolean stopsAtFirst;
+
     @Option(names = "--no-control", description = "does not run the source as it is")
     private boolean withoutControl;
 
@@ -91,7 +94,7 @@ final class BugsCommand implements Callable<Integer> {
             List<SeededBug> bugs = chosen(SeededBug.readAll(patches));
             BugCampaign campaign = new BugCampaign(
                     CoreSources.read(sources),
-                    new BugTrial(materials(out), new BugTrial.Seeds(most, least)),
+                    new BugTrial(materials(out), new BugTrial.Effort(most, least, stopsAtFirst)),
                     kept(),
                     result -> tell(out, result));
             if (resume) {

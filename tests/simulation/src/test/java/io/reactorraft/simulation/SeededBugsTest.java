@@ -67,6 +67,21 @@ class SeededBugsTest {
     }
 
     @Test
+    void theControlRunsEverySeedThatNoticedABug() throws Exception {
+        BugTrial trial = new BugTrial(new BugTrial.Materials(null, null, List.of()), new BugTrial.Effort(100, 0, true));
+        List<BugResult> bugs = List.of(
+                new BugResult("A01", "", List.of(new BugResult.Finding(BugResult.REPLICAS, 3, "lost"))),
+                new BugResult("A02", "", List.of(new BugResult.Finding(BugResult.REPLICAS, 100, null))),
+                new BugResult("E01", "", List.of(new BugResult.Finding("cores uniform", 2, "two leaders"))));
+
+        assertThat(trial.control(CoreSources.read(SOURCES), bugs).findings())
+                .contains(
+                        new BugResult.Finding(BugResult.REPLICAS, 3, null),
+                        new BugResult.Finding("cores uniform", 2, null),
+                        new BugResult.Finding(BugResult.STORE, 0, null));
+    }
+
+    @Test
     void whatIsNotNoticedFailsTheCampaign() {
         // One seed is not enough for a bug that shows in certain histories alone.
         assertThat(run("L16", "--seeds", "1", "--no-control")).isEqualTo(1);
