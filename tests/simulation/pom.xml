@@ -40,6 +40,11 @@
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
     </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- The campaign of seeded bugs runs the core's own tests against broken cores. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

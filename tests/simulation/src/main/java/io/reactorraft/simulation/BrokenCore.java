@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Another copy of all that is ours, linked to a core that was compiled from other sources: core and quorum from there,
  * and whatever links to them (runtime, test kit, simulation, the core's tests) loaded once more. The formats are shared.
  */
-final class BrokenCore extends ClassLoader {
+final class BrokenCore extends ClassLoader implements AutoCloseable {
 
     private static final String OURS = "io.reactorraft.";
     private static final String SHARED = "io.reactorraft.proto.";
@@ -92,6 +92,17 @@ final class BrokenCore extends ClassLoader {
     /** Runs a seed of bare cores, and tells their steps. What is violated; empty: nothing. */
     Optional<String> traceSeed(FaultMode mode, long seed, Consumer<String> steps) {
         return call("traceSeed", mode.name(), seed, steps);
+    }
+
+    /**
+     * Ends the threads of this copy, which would keep its classes loaded. Some sixty loaded copies fill the JVM's code
+     * cache, and all later copies would then run in the interpreter.
+     */
+    @Override
+    public void close() {
+        call("endThreads").ifPresent(failure -> {
+            throw new IllegalStateException(failure);
+        });
     }
 
     /** Names stay the same on both sides, classes do not: nothing but the JDK's types may pass. */

@@ -149,8 +149,12 @@ final class BugReport {
     }
 
     private static String quoted(Finding finding) {
-        String message = BugResult.oneLine(finding.noticed() == null ? "" : finding.noticed());
-        String cut = message.length() <= LONGEST_MESSAGE ? message : message.substring(0, LONGEST_MESSAGE) + "…";
-        return "`" + cut.replace('`', '\'') + "`";
+        return "`"
+                + shortened(finding.noticed() == null ? "" : finding.noticed()).replace('`', '\'') + "`";
+    }
+
+    static String shortened(String text) {
+        String message = BugResult.oneLine(text);
+        return message.length() <= LONGEST_MESSAGE ? message : message.substring(0, LONGEST_MESSAGE) + "…";
     }
 }

@@ -48,9 +48,9 @@ final class BugTrial {
     }
 
     BugResult run(String id, CoreSources sources) throws IOException, BugException, InterruptedException {
-        BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
         List<Finding> findings = new ArrayList<>();
-        try (Patience patience = new Patience()) {
+        try (BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
+                Patience patience = new Patience()) {
             if (sources.hasBrokenRuntime() || simulationOf(id).equals(BugResult.DISK)) {
                 runtime(simulationOf(id), effort.most, core, patience, findings);
             } else {
@@ -78,9 +78,9 @@ final class BugTrial {
      */
     BugResult control(CoreSources sources, Collection<BugResult> bugs)
             throws IOException, BugException, InterruptedException {
-        BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
         List<Finding> findings = new ArrayList<>();
-        try (Patience patience = new Patience()) {
+        try (BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
+                Patience patience = new Patience()) {
             unitTests(core, patience, findings);
             scripts(sources, patience, findings);
             List<String> layers = Trials.all().stream().map(Trials::toString).toList();

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -146,17 +146,12 @@ final class BugsCommand implements Callable<Integer> {
     }
 
     private static void tell(PrintWriter out, BugResult result) {
-        BugResult.Finding first = result.firstOfSimulation();
-        List<String> others = result.findings().stream()
-                .filter(finding -> !finding.isOfSimulation() && finding.noticed() != null)
-                .map(BugResult.Finding::suite)
+        List<String> noticed = result.findings().stream()
+                .flatMap(finding -> Stream.ofNullable(finding.noticed())
+                        .map(what -> finding.suite() + (finding.isOfSimulation() ? " seed " + finding.tried() : "")
+                                + ": " + BugReport.shortened(what)))
                 .toList();
-        out.printf(
-                Locale.ROOT,
-                "%s: simulation %s; %s%n",
-                result.id(),
-                first == null ? "nothing" : first.suite() + " seed " + first.tried() + ": " + first.noticed(),
-                others.isEmpty() ? "no other" : String.join(", ", others));
+        out.println(result.id() + ": " + (noticed.isEmpty() ? "nothing noticed" : String.join("\n     ", noticed)));
     }
 
     private int conclude(BugCampaign campaign, List<SeededBug> bugs, PrintWriter out) throws IOException {

@@ -38,8 +38,6 @@ public final class SimulationMain implements Runnable {
 
     /** Runs one subcommand and exits. */
     public static void main(String[] arguments) {
-        // No logger is bound here on purpose: the runtime's log would drown the story.
-        System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.exit(execute(
                 new PrintWriter(System.out, true, StandardCharsets.UTF_8),
                 new PrintWriter(System.err, true, StandardCharsets.UTF_8),

@@ -5,6 +5,7 @@ import io.reactorraft.simulation.deployment.DeploymentRun;
 import io.reactorraft.simulation.deployment.StoreRun;
 import io.reactorraft.simulation.replicas.Mode;
 import io.reactorraft.simulation.replicas.ReplicaRun;
+import io.reactorraft.spi.RaftSchedulers;
 import io.reactorraft.testkit.FaultMode;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class Suites {
 
     private Suites() {}
+
+    /** Ends the schedulers of this copy of the runtime. */
+    static void endThreads() {
+        RaftSchedulers.timers().dispose();
+        RaftSchedulers.blocking().dispose();
+    }
 
     /** What differs from what the script expects; null: nothing. */
     static @Nullable String script(String name, String text) {

@@ -6,13 +6,16 @@ import io.reactorraft.harness.FullCampaign;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every core with a seeded bug compiles, and the campaign sees bugs, hangs, and nothing where there is nothing. */
@@ -79,6 +82,29 @@ class SeededBugsTest {
                         new BugResult.Finding(BugResult.REPLICAS, 3, null),
                         new BugResult.Finding("cores uniform", 2, null),
                         new BugResult.Finding(BugResult.STORE, 0, null));
+    }
+
+    @Test
+    @Timeout(120)
+    void aClosedCopyOfTheRuntimeIsUnloaded() throws Exception {
+        WeakReference<BrokenCore> copy = usedAndClosedCopy();
+
+        while (!copy.refersTo(null) && !Thread.currentThread().isInterrupted()) {
+            System.gc();
+        }
+
+        assertThat(copy.get()).isNull();
+    }
+
+    private static WeakReference<BrokenCore> usedAndClosedCopy() throws Exception {
+        try (BrokenCore core = new BrokenCore(Map.of(), null);
+                Patience patience = new Patience()) {
+            for (String simulation : List.of(BugResult.REPLICAS, BugResult.STORE)) {
+                assertThat(patience.with(Duration.ofMinutes(2), () -> core.seed(simulation, 1)))
+                        .isEmpty();
+            }
+            return new WeakReference<>(core);
+        }
     }
 
     @Test
