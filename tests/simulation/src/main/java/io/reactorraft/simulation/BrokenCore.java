@@ -21,6 +21,9 @@ final class BrokenCore extends ClassLoader implements AutoCloseable {
     private static final String OURS = "io.reactorraft.";
     private static final String SHARED = "io.reactorraft.proto.";
 
+    /** A simulated node that crashes leaves its hook in Reactor. A shared Reactor would keep every copy loaded. */
+    private static final String REACTOR = "reactor.";
+
     private final Map<String, byte[]> compiled;
     private final @Nullable Path tests;
 
@@ -33,7 +36,7 @@ final class BrokenCore extends ClassLoader implements AutoCloseable {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(OURS) || name.startsWith(SHARED)) {
+        if (!(name.startsWith(OURS) || name.startsWith(REACTOR)) || name.startsWith(SHARED)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

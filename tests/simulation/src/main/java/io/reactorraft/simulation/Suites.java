@@ -10,6 +10,7 @@ import io.reactorraft.testkit.FaultMode;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Schedulers;
 
 /** What {@link BrokenCore} calls in its own copy of this class. */
 final class Suites {
@@ -20,6 +21,7 @@ final class Suites {
     static void endThreads() {
         RaftSchedulers.timers().dispose();
         RaftSchedulers.blocking().dispose();
+        Schedulers.shutdownNow();
     }
 
     /** What differs from what the script expects; null: nothing. */

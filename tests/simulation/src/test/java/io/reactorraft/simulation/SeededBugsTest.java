@@ -88,6 +88,8 @@ class SeededBugsTest {
     @Timeout(120)
     void aClosedCopyOfTheRuntimeIsUnloaded() throws Exception {
         WeakReference<BrokenCore> copy = usedAndClosedCopy();
+        // JDK 17 remembers the last record class whose equals it has linked, so it always keeps the latest copy.
+        usedAndClosedCopy();
 
         while (!copy.refersTo(null) && !Thread.currentThread().isInterrupted()) {
             System.gc();
