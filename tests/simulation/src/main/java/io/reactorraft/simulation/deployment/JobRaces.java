@@ -153,7 +153,9 @@ final class JobRaces {
     private static void expectOutcomeAndRetry(StoreScene scene, Runs.Run run, RunOutcome ending) {
         scene.firings.runs().expectOutcome(run, StoreScene.RECOVERY_MILLIS);
         if (ending == RunOutcome.RUN_FAILED) {
-            scene.firings.runs().expectRetry(run, RETRY_MILLIS);
+            // A run waits for its own machine's clock, which may be behind while the leader's clock is ahead.
+            long behind = 2 * scene.stage.setup().largestSkewMillis();
+            scene.firings.runs().expectRetry(run, RETRY_MILLIS + behind);
         }
     }
 

@@ -17,8 +17,11 @@ final class StoreMishaps {
         Line saved = StateRaces.endOrCrash(scene);
         Map<String, GroupStore.Versioned> records = scene.store.records();
         Map<String, GroupStore.Versioned> backup = Map.copyOf(records);
-        String name = scene.world.oneOf(scene.records.inUse());
-        if (name.startsWith(StoredRecords.STATE) && scene.world.percent(30)) {
+        boolean isOfOtherBackup = scene.world.percent(25);
+        String name = scene.world.oneOf(scene.records.inUse().stream()
+                .filter(each -> !isOfOtherBackup || each.startsWith(StoredRecords.STATE))
+                .toList());
+        if (isOfOtherBackup) {
             records.put(StoredRecords.STATE + "1-1-other.1-0", Objects.requireNonNull(records.remove(name)));
         } else {
             scene.records.makeUnreadable(name, scene.world.percent(50));

@@ -25,13 +25,22 @@ final class StoreTimes {
         return true;
     }
 
-    /** The others are told to stop a moment after their leader, and one of them has a lock. */
+    /**
+     * The other instance has a lock, and stops a moment after its leader. If that instance has announced its stop
+     * before, the leader has no successor, and must itself take the lock back.
+     */
     static boolean leaderStopsFirst(StoreScene scene) {
         Instance leader = scene.leader();
-        scene.holdLock(scene.allBut(leader).get(0));
+        Instance holder = scene.allBut(leader).get(0);
+        scene.holdLock(holder);
         scene.keepWrites(() -> {
+            long moment = scene.world.between(2, 20);
+            if (scene.world.percent(70)) {
+                scene.controller.stop(holder, Stage.nanos(1_000 + moment));
+                scene.stage.pass(1_000);
+            }
             scene.controller.stop(leader, 0);
-            scene.stage.pass(scene.world.between(2, 20));
+            scene.stage.pass(moment);
             scene.stage.staying().forEach(each -> scene.controller.stop(each, 0));
             scene.awaitStops();
             start(scene, scene.controller.replicas());
