@@ -22,7 +22,8 @@ public final class SnapshotDelivery implements Scheduler {
     private final SerialQueue applyThread;
     private final Scheduler others;
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-    private final Disposable polls;
+    private final Disposable.Swap polls = Disposables.swap();
+    private boolean isPolling;
     private @Nullable Thread inside;
     private boolean isBlocked;
     private @Nullable Runnable leftWaiting; // at the last poll, while the apply thread waited, too
@@ -34,7 +35,6 @@ public final class SnapshotDelivery implements Scheduler {
     SnapshotDelivery(SerialQueue applyThread, Scheduler others) {
         this.applyThread = applyThread;
         this.others = others;
-        this.polls = others.schedulePeriodically(this::checkForHang, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Tasks that wait for one another come one at a time, so none overtakes another. */
@@ -71,6 +71,19 @@ public final class SnapshotDelivery implements Scheduler {
         inside = now;
         isBlocked = false;
         leftWaiting = null;
+        if (now != null && !isPolling) {
+            polls.update(
+                    others.schedulePeriodically(this::checkForHang, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS));
+            isPolling = true;
+        }
+    }
+
+    /** A simulated node that crashes never disposes of its delivery, so the polls must end by themselves. */
+    private synchronized void endPollsIfIdle() {
+        if (inside == null) {
+            isPolling = false;
+            polls.update(null);
+        }
     }
 
     /** What a task throws must end the node: the apply thread would wait for ever. */
@@ -94,6 +107,7 @@ public final class SnapshotDelivery implements Scheduler {
         if (next != null && blocks(next)) {
             runOutside();
         }
+        endPollsIfIdle();
     }
 
     /** One poll is not enough to decide, because a state machine may also wait briefly for a lock or for its disk. */

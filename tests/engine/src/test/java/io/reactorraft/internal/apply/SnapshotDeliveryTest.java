@@ -39,6 +39,21 @@ class SnapshotDeliveryTest {
         applyThread.dispose();
     }
 
+    @Test
+    void thePollsEndWhileNoTaskRunsAndBeginAgainWithTheNextTask() {
+        VirtualTimeScheduler others = VirtualTimeScheduler.create();
+        SnapshotDelivery delivery = new SnapshotDelivery(new SerialQueue(Schedulers.immediate()), others);
+        delivery.schedule(() -> {});
+        others.advanceTimeBy(Duration.ofSeconds(1));
+        long polls = others.getScheduledTaskCount();
+
+        others.advanceTimeBy(Duration.ofSeconds(1));
+        assertThat(others.getScheduledTaskCount()).isEqualTo(polls);
+
+        delivery.schedule(() -> {});
+        assertThat(others.getScheduledTaskCount()).isGreaterThan(polls);
+    }
+
     private static void await(CountDownLatch latch) {
         try {
             latch.await();
