@@ -1,6 +1,6 @@
 package io.reactorraft.simulation;
 
-/** A seeded bug that cannot be tried: its patch does not fit the sources, or what it makes of them does not compile. */
+/** A seeded bug that cannot be tried: its patch does not fit the sources, does not compile, or breaks the simulation itself. */
 final class BugException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the suites against one copy of the core, each until it notices something. A bug of the runtime gets one simulation alone, by the first letter of its id. */
@@ -20,6 +21,8 @@ final class BugTrial {
 
     private static final Duration SCRIPT_LIMIT = Duration.ofSeconds(30);
     private static final Duration TEST_CLASS_LIMIT = Duration.ofSeconds(60);
+
+    private static final Pattern NO_CHECK = Pattern.compile("^broke: |^hangs: |a task failed: ");
 
     private final Materials materials;
     private final Effort effort;
@@ -53,6 +56,7 @@ final class BugTrial {
                 Patience patience = new Patience()) {
             if (sources.hasBrokenRuntime() || simulationOf(id).equals(BugResult.DISK)) {
                 runtime(simulationOf(id), effort.most, core, patience, findings);
+                requireCheck(findings.get(0));
             } else {
                 unitTests(core, patience, findings);
                 // Only the core's own tests have a record that breaks a tie.
@@ -66,6 +70,14 @@ final class BugTrial {
             }
         }
         return new BugResult(id, sources.digest(), findings);
+    }
+
+    /** A patch that only makes the simulation throw or hang does not show that any check guards its rule. */
+    static void requireCheck(Finding finding) throws BugException {
+        if (finding.noticed() != null && NO_CHECK.matcher(finding.noticed()).find()) {
+            throw new BugException(
+                    "no check has noticed it, but seed " + finding.tried() + " says: " + finding.noticed());
+        }
     }
 
     private boolean goesOn(Collection<Finding> findings) {

@@ -148,8 +148,9 @@ final class BugsCommand implements Callable<Integer> {
     private static void tell(PrintWriter out, BugResult result) {
         List<String> noticed = result.findings().stream()
                 .flatMap(finding -> Stream.ofNullable(finding.noticed())
-                        .map(what -> finding.suite() + (finding.isOfSimulation() ? " seed " + finding.tried() : "")
-                                + ": " + BugReport.shortened(what)))
+                        .map(what -> finding.isOfSimulation()
+                                ? "simulation " + finding.suite() + " seed " + finding.tried() + ": " + what
+                                : finding.suite() + ": " + BugReport.shortened(what)))
                 .toList();
         out.println(result.id() + ": " + (noticed.isEmpty() ? "nothing noticed" : String.join("\n     ", noticed)));
     }

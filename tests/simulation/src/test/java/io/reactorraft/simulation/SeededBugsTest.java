@@ -1,6 +1,7 @@
 package io.reactorraft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.harness.FullCampaign;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every core with a seeded bug compiles, and the campaign sees bugs, hangs, and nothing where there is nothing. */
 @Tag("campaign")
@@ -113,6 +116,16 @@ class SeededBugsTest {
     void whatIsNotNoticedFailsTheCampaign() {
         // One seed is not enough for a bug that shows in certain histories alone.
         assertThat(run("L16", "--seeds", "1", "--no-control")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"broke: java.lang.NoSuchMethodError", "hangs: not done", "idle group: [1.5] a task failed: null"
+            })
+    void aRunThatOnlyThrowsOrHangsDoesNotCountAsNoticed(String message) {
+        assertThatThrownBy(() -> BugTrial.requireCheck(new BugResult.Finding(BugResult.STORE, 1, message)))
+                .isInstanceOf(BugException.class)
+                .hasMessageContaining(message);
     }
 
     @Test

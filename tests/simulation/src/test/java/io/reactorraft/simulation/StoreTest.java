@@ -3,22 +3,17 @@ package io.reactorraft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Campaigns;
-import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.simulation.deployment.StoreRun;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group that meets in a store keeps its promises, and the simulation notices each rule that is broken. */
+/** A group that meets in a store keeps its promises. The seeded bugs D01 to D97 test these checks. */
 @Tag("campaign")
 class StoreTest {
 
@@ -41,27 +36,6 @@ class StoreTest {
 
         assertThat(StoreRun.run(seed, story::add)).isEqualTo(StoreRun.run(seed, null));
         assertThat(story).anyMatch(line -> line.contains("store takes group"));
-    }
-
-    static Stream<String> bugs() throws IOException {
-        return SeededBug.readAll(Path.of("seeded-bugs")).stream()
-                .map(SeededBug::id)
-                .filter(id -> id.startsWith("D"));
-    }
-
-    /** A check has to notice the bug. A run that throws or hangs tells no time. */
-    @FullCampaign
-    @ParameterizedTest
-    @MethodSource("bugs")
-    void aBrokenRuleIsNoticed(String bug) {
-        String command =
-                "bugs --no-control --seeds 1000 --patches seeded-bugs --sources ../../reactor-raft/src/main/java "
-                        + bug;
-
-        assertThat(run(command.split(" "))).as("%s", out).isZero();
-        assertThat(out.toString())
-                .containsPattern(bug + ": simulation store seed \\d+: [a-z :]*\\[\\d")
-                .doesNotContain("a task failed");
     }
 
     private int run(String... arguments) {
