@@ -22,7 +22,7 @@ final class BugTrial {
     private static final Duration SCRIPT_LIMIT = Duration.ofSeconds(30);
     private static final Duration TEST_CLASS_LIMIT = Duration.ofSeconds(60);
 
-    private static final Pattern NO_CHECK = Pattern.compile("^broke: |^hangs: |a task failed: ");
+    private static final Pattern NO_CHECK = Pattern.compile("^(broke|hangs|[a-z :]*\\[[\\d.]+] a task failed): ");
 
     private final Materials materials;
     private final Effort effort;

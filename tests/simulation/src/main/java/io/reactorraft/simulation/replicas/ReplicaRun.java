@@ -62,10 +62,15 @@ public final class ReplicaRun {
         SimulationReport report = world.report(seed);
         String wrongState = group.oracle().wrongState(); // it comes first: it may be the cause of the rest
         return new Result(
-                report.events(),
-                report.digest(),
-                Map.copyOf(group.reached()),
-                wrongState == null ? report.violation() : wrongState);
+                report.events(), report.digest(), Map.copyOf(group.reached()), both(wrongState, report.violation()));
+    }
+
+    /** Either finding may be the cause of the other, so neither may hide the other. */
+    private static @Nullable String both(@Nullable String wrongState, @Nullable String violation) {
+        if (wrongState == null) {
+            return violation;
+        }
+        return violation == null ? wrongState : wrongState + "; the run ended with " + violation;
     }
 
     private void play() {
