@@ -127,9 +127,11 @@ final class AddressList implements Platform {
         boolean lags = world.percent(50);
         return () -> Mono.create(sink -> {
             Set<String> answer = answerTo(process.address(), lags);
-            boolean fails = world.percent(2) || isDown;
+            boolean isLost = world.percent(2);
+            boolean fails = isLost || isDown;
             Long slow = slowMillis.get(process.address());
             Runnable answers = () -> {
+                stage.lookedUp(process, isLost);
                 if (fails) {
                     sink.error(new NoAnswer());
                 } else {

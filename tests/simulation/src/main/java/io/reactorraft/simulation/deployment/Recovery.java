@@ -86,7 +86,7 @@ final class Recovery {
                 return instance.name() + " does not follow " + leader.name();
             }
             if (!instance.status().readyToServe()
-                    || instance.node().status().alarms().stream().anyMatch(this::isFlaw)) {
+                    || instance.node().status().alarms().stream().anyMatch(alarm -> isFlaw(instance, alarm))) {
                 return instance.name() + " is not ready, or has an alarm";
             }
         }
@@ -96,8 +96,12 @@ final class Recovery {
         return holders.countOf(Jobs.LEADERSHIP) == 1 ? flawOfVoters(running, members) : "the job has no owner";
     }
 
-    /** The alarm of two groups outlasts their meeting, so that people see it. */
-    private boolean isFlaw(Alarm alarm) {
+    private boolean isFlaw(Instance instance, Alarm alarm) {
+        // Single look-ups fail at all times, so one of fifty instances mostly has this alarm, and rightly so.
+        if (alarm.kind() == Alarm.Kind.NOT_LISTED && stage.hasLostItsLastLookUp(instance.process())) {
+            return false;
+        }
+        // The alarm of two groups outlasts their meeting, so that people see it.
         return (alarm.kind() != Alarm.Kind.TWO_GROUPS && alarm.kind() != Alarm.Kind.STORE_TURNED_BACK)
                 || !stage.hasSourceLied();
     }

@@ -1,10 +1,13 @@
 package io.reactorraft.simulation.deployment;
 
+import io.reactorraft.testkit.SimulatedProcess;
 import io.reactorraft.testkit.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -16,6 +19,7 @@ final class Stage {
     private final Setup setup;
     private final List<Instance> running = new ArrayList<>();
     private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
+    private final Set<SimulatedProcess> lostLookUps = new HashSet<>();
     private boolean hasSourceLied;
 
     Stage(SimulatedWorld world, Setup setup) {
@@ -128,5 +132,18 @@ final class Stage {
             pass(LOOK_MILLIS);
         }
         return true;
+    }
+
+    /** Notes whether the latest look-up of this process has failed although the name server runs. */
+    void lookedUp(SimulatedProcess process, boolean isLost) {
+        if (isLost) {
+            lostLookUps.add(process);
+        } else {
+            lostLookUps.remove(process);
+        }
+    }
+
+    boolean hasLostItsLastLookUp(SimulatedProcess process) {
+        return lostLookUps.contains(process);
     }
 }
