@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.internal.threads.SerialQueue;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import reactor.core.Disposable;
 import reactor.core.Exceptions;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -41,17 +45,37 @@ class SnapshotDeliveryTest {
 
     @Test
     void thePollsEndWhileNoTaskRunsAndBeginAgainWithTheNextTask() {
-        VirtualTimeScheduler others = VirtualTimeScheduler.create();
-        SnapshotDelivery delivery = new SnapshotDelivery(new SerialQueue(Schedulers.immediate()), others);
-        delivery.schedule(() -> {});
-        others.advanceTimeBy(Duration.ofSeconds(1));
-        long polls = others.getScheduledTaskCount();
+        Polls polls = new Polls();
+        SnapshotDelivery delivery = new SnapshotDelivery(new SerialQueue(Schedulers.immediate()), polls);
+        delivery.schedule(() -> polls.active.get(0).run());
+        assertThat(polls.active).as("after a poll during the task").hasSize(1);
 
-        others.advanceTimeBy(Duration.ofSeconds(1));
-        assertThat(others.getScheduledTaskCount()).isEqualTo(polls);
+        polls.active.get(0).run();
+        assertThat(polls.active).as("after a poll without a task").isEmpty();
 
         delivery.schedule(() -> {});
-        assertThat(others.getScheduledTaskCount()).isGreaterThan(polls);
+        assertThat(polls.active).hasSize(1);
+    }
+
+    /** Keeps the periodic tasks that were not disposed of, and leaves it to the test to run them. */
+    private static final class Polls implements Scheduler {
+        private final List<Runnable> active = new ArrayList<>();
+
+        @Override
+        public Disposable schedulePeriodically(Runnable task, long delay, long period, TimeUnit unit) {
+            active.add(task);
+            return () -> active.remove(task);
+        }
+
+        @Override
+        public Disposable schedule(Runnable task) {
+            return Schedulers.immediate().schedule(task);
+        }
+
+        @Override
+        public Worker createWorker() {
+            return Schedulers.immediate().createWorker();
+        }
     }
 
     private static void await(CountDownLatch latch) {
