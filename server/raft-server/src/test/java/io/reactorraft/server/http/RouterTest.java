@@ -252,14 +252,24 @@ class RouterTest {
             Response refused = small.put("/v1/kv/b", "x".repeat(600));
             refused.isProblem(503, "overloaded", "no");
             assertThat(refused.header("retry-after")).isEqualTo("1");
-            assertThat(small.put("/v1/kv/b", "x".repeat(400)).status()).isEqualTo(200);
+            assertThat(putUntilThereIsRoom(small, 400)).isEqualTo(200);
 
             write(slow, "y".repeat(1000));
             assertThat(readHead(slow)).startsWith("HTTP/1.1 200");
-            assertThat(small.put("/v1/kv/b", "x".repeat(600)).status())
+            assertThat(putUntilThereIsRoom(small, 600))
                     .as("what was done is given back")
                     .isEqualTo(200);
         }
+    }
+
+    /** A request gives its room back after its answer is written, so a request on another connection may come first. */
+    private static int putUntilThereIsRoom(HttpFixture server, int bytes) {
+        long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+        int status;
+        do {
+            status = server.put("/v1/kv/b", "x".repeat(bytes)).status();
+        } while (status == 503 && System.nanoTime() - end < 0);
+        return status;
     }
 
     @Test
