@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +40,22 @@ final class BugReport {
     private String counted(String which, List<SeededBug> some) {
         return some.size() + " bugs " + which + ": "
                 + some.stream().filter(this::isNoticed).count()
-                + " noticed, "
-                + some.stream().filter(this::isNoticedBySimulation).count() + " by the simulation alone, "
-                + countOf(some, BugResult.SCRIPTS) + " by the scripts, " + countOf(some, BugResult.UNIT_TESTS)
-                + " by the core's own tests";
+                + " noticed"
+                + share(some, Finding::isOfSimulation, "the simulation")
+                + share(some, finding -> finding.suite().equals(BugResult.SCRIPTS), "the scripts")
+                + share(some, finding -> finding.suite().equals(BugResult.UNIT_TESTS), "the core's own tests");
     }
 
-    private long countOf(List<SeededBug> some, String suite) {
+    /** A suite does not run against every bug, so only the bugs that it has tried count. */
+    private String share(List<SeededBug> some, Predicate<Finding> isOfSuite, String suite) {
+        long tried = countWith(some, isOfSuite);
+        long noticed = countWith(some, isOfSuite.and(finding -> finding.noticed() != null));
+        return tried == 0 ? "" : ", " + noticed + " of " + tried + " by " + suite;
+    }
+
+    private long countWith(List<SeededBug> some, Predicate<Finding> wanted) {
         return some.stream()
-                .filter(bug -> results.containsKey(bug.id()) && result(bug).isNoticedBy(suite))
+                .filter(bug -> result(bug).findings().stream().anyMatch(wanted))
                 .count();
     }
 

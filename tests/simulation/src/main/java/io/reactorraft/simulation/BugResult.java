@@ -36,6 +36,10 @@ record BugResult(String id, String digest, List<Finding> findings) {
      * @param noticed what was noticed; null: nothing
      */
     record Finding(String suite, long tried, @Nullable String noticed) {
+        boolean isTimeout() {
+            return noticed != null && noticed.startsWith(Patience.HANGS);
+        }
+
         boolean isOfSimulation() {
             return !suite.equals(UNIT_TESTS) && !suite.equals(SCRIPTS);
         }
@@ -47,10 +51,6 @@ record BugResult(String id, String digest, List<Finding> findings) {
 
     boolean isNoticed() {
         return findings.stream().anyMatch(finding -> finding.noticed != null);
-    }
-
-    boolean isNoticedBy(String suite) {
-        return findings.stream().anyMatch(finding -> finding.suite.equals(suite) && finding.noticed != null);
     }
 
     /** What the simulation noticed with the fewest seeds; null: nothing. */

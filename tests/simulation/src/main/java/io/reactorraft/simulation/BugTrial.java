@@ -22,7 +22,8 @@ final class BugTrial {
     private static final Duration SCRIPT_LIMIT = Duration.ofSeconds(30);
     private static final Duration TEST_CLASS_LIMIT = Duration.ofSeconds(60);
 
-    private static final Pattern NO_CHECK = Pattern.compile("^(broke|hangs|[a-z :]*\\[[\\d.]+] a task failed): ");
+    private static final Pattern NO_CHECK =
+            Pattern.compile("^(broke|hangs|[a-z :]*\\[[\\d.]+] a task failed): |something goes in circles");
 
     private final Materials materials;
     private final Effort effort;
@@ -67,6 +68,7 @@ final class BugTrial {
                 if (!needsRecord && goesOn(findings)) {
                     simulation(effort.most, core, patience, findings);
                 }
+                refuseMereTimeouts(findings);
             }
         }
         return new BugResult(id, sources.digest(), findings);
@@ -80,8 +82,19 @@ final class BugTrial {
         }
     }
 
+    /** A busy machine can cause a timeout, so timeouts alone prove nothing about a patch of the core. */
+    static void refuseMereTimeouts(List<Finding> findings) throws BugException {
+        if (findings.stream().anyMatch(Finding::isTimeout) && !hasEvidence(findings)) {
+            throw new BugException("no check has noticed it, and a suite did not end in time");
+        }
+    }
+
+    private static boolean hasEvidence(Collection<Finding> findings) {
+        return findings.stream().anyMatch(finding -> finding.noticed() != null && !finding.isTimeout());
+    }
+
     private boolean goesOn(Collection<Finding> findings) {
-        return !effort.stopsAtFirst || findings.stream().allMatch(finding -> finding.noticed() == null);
+        return !effort.stopsAtFirst || !hasEvidence(findings);
     }
 
     /**

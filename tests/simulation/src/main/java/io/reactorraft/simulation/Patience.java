@@ -16,6 +16,8 @@ import java.util.concurrent.TimeoutException;
  */
 final class Patience implements AutoCloseable {
 
+    static final String HANGS = "hangs: ";
+
     private ExecutorService worker = newWorker();
 
     private static ExecutorService newWorker() {
@@ -36,7 +38,7 @@ final class Patience implements AutoCloseable {
         } catch (TimeoutException endless) {
             worker.shutdownNow();
             worker = newWorker();
-            return Optional.of("hangs: not done after " + limit.toSeconds() + " s");
+            return Optional.of(HANGS + "not done after " + limit.toSeconds() + " s");
         }
     }
 

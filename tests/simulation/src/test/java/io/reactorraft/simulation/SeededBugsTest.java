@@ -1,6 +1,7 @@
 package io.reactorraft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactorraft.harness.FullCampaign;
@@ -64,7 +65,7 @@ class SeededBugsTest {
         assertThat(Files.readString(report))
                 .contains("| E08 | Half of the votes, rounded down, win an election. |")
                 .contains("the source as it is: nothing noticed in 3 seeds cores uniform")
-                .contains("1 bugs listed: 1 noticed, 1 by the simulation alone");
+                .contains("1 bugs listed: 1 noticed, 1 of 1 by the simulation\n");
         List<String> kept = Files.readAllLines(folder.resolve("report.tsv"));
 
         assertThat(run("E08", "--seeds", "3", "--report", report.toString(), "--resume"))
@@ -120,12 +121,27 @@ class SeededBugsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"broke: java.lang.NoSuchMethodError", "hangs: not done", "idle group: [1.5] a task failed: null"
+            strings = {
+                "broke: java.lang.NoSuchMethodError",
+                "hangs: not done",
+                "[2.0] something goes in circles",
+                "idle group: [1.5] a task failed: null"
             })
     void aRunThatOnlyThrowsOrHangsDoesNotCountAsNoticed(String message) {
         assertThatThrownBy(() -> BugTrial.requireCheck(new BugResult.Finding(BugResult.STORE, 1, message)))
                 .isInstanceOf(BugException.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void aTimeoutAloneDoesNotCountForABugOfTheCore() {
+        BugResult.Finding timeout = new BugResult.Finding(BugResult.UNIT_TESTS, 1, "hangs: not done");
+        BugResult.Finding nothing = new BugResult.Finding(BugResult.SCRIPTS, 9, null);
+        BugResult.Finding check = new BugResult.Finding("cores uniform", 2, "two leaders");
+
+        assertThatThrownBy(() -> BugTrial.refuseMereTimeouts(List.of(timeout, nothing)))
+                .hasMessageContaining("did not end in time");
+        assertThatNoException().isThrownBy(() -> BugTrial.refuseMereTimeouts(List.of(timeout, nothing, check)));
     }
 
     @Test
