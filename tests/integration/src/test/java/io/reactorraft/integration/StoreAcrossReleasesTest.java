@@ -12,7 +12,6 @@ import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
-import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.coordination.store.proto.Result;
@@ -74,13 +73,6 @@ class StoreAcrossReleasesTest {
                     released,
                     (node, log) -> node.snapshot().then(node.propose(put("d"))).block(SOON));
             members.start(ID, released.server());
-            if (released.hasFirstRulesOfLocks()) {
-                // The only member has run this build, so the group follows version 2 of the rules for good.
-                members.await(
-                        "a halt at the newer rules",
-                        () -> members.process(ID).everything().contains("follows version 2 of its rules"));
-                return;
-            }
             members.awaitReady(ID);
             assertThat(members.get(ID, "/v1/kv").path("entries").findValuesAsText("key"))
                     .containsExactly("a", "b", "c", "d");
@@ -108,8 +100,7 @@ class StoreAcrossReleasesTest {
                         .withSnapshotLogBytes(16 << 10))
                 .logStore(log)
                 .dataDir(members.dataDir(ID));
-        RaftNode<Command, ?> node =
-                (released.hasLocks() ? builder.part("coordination", Coordination.state()) : builder).build();
+        RaftNode<Command, ?> node = ReleasedParts.add(released, builder).build();
         try {
             node.start().then(node.ready()).block(SOON);
             work.accept(node, log);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
-import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.store.KeyValueStore;
 import io.reactorraft.coordination.store.proto.Command;
 import io.reactorraft.harness.Campaigns;
@@ -85,8 +84,7 @@ class StreamsAcrossReleasesTest {
                 .clusterId(CLUSTER)
                 .members(members.initialCluster())
                 .dataDir(members.dataDir(ID));
-        RaftNode<Command, ?> node =
-                (released.hasLocks() ? builder.part("coordination", Coordination.state()) : builder).build();
+        RaftNode<Command, ?> node = ReleasedParts.add(released, builder).build();
         try {
             node.start().then(node.ready()).block(SOON);
             work.accept(node);
