@@ -189,7 +189,8 @@ final class TestGroup {
                 candidate = isVacant ? candidates.get(vacancies++ % candidates.size()) : id;
             }
             if (leader != null && looks == 0) {
-                member(leader).node.transferLeadership(id).subscribe(done -> {}, notNow -> {});
+                // RaftNode.transferLeadership names no term, so it could depose this member when it next leads.
+                tell(member(id), member(leader), MessageType.MSG_TRANSFER_LEADER, term);
             } else if (looks % looksPerRepeat == 0) {
                 tell(member(candidate), MessageType.MSG_TIMEOUT_NOW, term);
             }
@@ -203,7 +204,10 @@ final class TestGroup {
     }
 
     private void tell(TestMember to, MessageType type, long term) {
-        TestMember from = members.get(to.node.id().equals(IDS.get(0)) ? 1 : 0);
+        tell(members.get(to.node.id().equals(IDS.get(0)) ? 1 : 0), to, type, term);
+    }
+
+    private static void tell(TestMember from, TestMember to, MessageType type, long term) {
         from.transport.send(
                 to.node.groupId(),
                 Message.newBuilder()

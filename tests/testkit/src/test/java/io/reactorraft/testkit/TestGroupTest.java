@@ -23,6 +23,10 @@ class TestGroupTest {
                 .toList();
         try {
             group.start().block(LIMIT);
+            // Without reads, these leaders have heard no answer to a heartbeat when they are to hand over.
+            for (String id : List.of("n2", "n3", "n2", "n1", "n3")) {
+                group.lead(id).block(LIMIT);
+            }
             for (String id : List.of("n1", "n2", "n3", "n1")) {
                 Leadership elected = group.lead(id).block(LIMIT);
                 nodes.forEach(node -> node.read(() -> 1).block(LIMIT)); // each has seen all that was sent to it before
