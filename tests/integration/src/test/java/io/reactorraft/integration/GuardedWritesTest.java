@@ -11,7 +11,6 @@ import io.reactorraft.harness.Java;
 import io.reactorraft.integration.KeyClient.Write;
 import io.reactorraft.integration.ServerCluster.Answer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -70,12 +69,10 @@ class GuardedWritesTest {
         private Holder() {}
 
         public static void main(String[] addresses) {
-            RaftClient client = RaftClient.builder(List.of(addresses))
-                    .sessionTime(Duration.ofSeconds(5))
-                    .requestTimeout(SOON)
-                    .build();
+            RaftClient client =
+                    RaftClient.builder(List.of(addresses)).requestTimeout(SOON).build();
             Keys<String> keys = client.keys(Codec.utf8());
-            // The first transaction takes longest, and must not use up the short session.
+            // The first transaction takes longest, and must not use up the session.
             keys.transaction().put("paused", "nobody").commit().block();
             CompletableFuture<Grant> granted = new CompletableFuture<>();
             client.coordination()
