@@ -62,13 +62,8 @@ class ClientThroughChangesTest {
                 members.ids().forEach(id -> members.json(id, "POST", "/v1/snapshot", ""));
                 renew(members, "second-0123456789abcdef");
                 members.ids().forEach(members::awaitReady);
-                String server = client.status().server();
-                String used = members.ids().stream()
-                        .filter(id -> servers.address(id).equals(server))
-                        .findFirst()
-                        .orElseThrow();
 
-                members.process(used).signal("KILL");
+                members.process(awaitServerOf(client, servers)).signal("KILL");
 
                 assertThat(client.keys(Codec.utf8()).put("a", "1").block(SOON)).isPositive();
                 assertThat(client.coordination().lock("stock").fence()).isEqualTo(fence);
@@ -205,6 +200,20 @@ class ClientThroughChangesTest {
         List<String> all = new ArrayList<>(List.of(words));
         all.addAll(List.of("--id=n1", "--cluster-id=restored", "--data-dir=" + file("restored")));
         return ServerProcess.start(file("logs"), words[0], all);
+    }
+
+    /** A server closes the connection when its token is withdrawn, so the client may be between two servers. */
+    private static String awaitServerOf(RaftClient client, ServersForClients servers) {
+        MemberProcesses members = servers.members();
+        List<String> used = new ArrayList<>();
+        members.await("a connection of the client", () -> {
+            String address = client.status().server();
+            members.ids().stream()
+                    .filter(id -> servers.address(id).equals(address))
+                    .forEach(used::add);
+            return !used.isEmpty();
+        });
+        return used.get(0);
     }
 
     private static long take(RaftClient client) throws InterruptedException {
