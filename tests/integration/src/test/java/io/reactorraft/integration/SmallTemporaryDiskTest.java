@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import reactor.core.publisher.Sinks;
 /** Each instance of a group with a discovery has a tmpfs of 32 MiB. */
 class SmallTemporaryDiskTest {
     private static final int LARGEST = (int) RaftConfig.defaults().maxProposalBytes();
+    private static final Duration REQUEST_TIMEOUT = RaftConfig.defaults().requestTimeout();
 
     @TempDir
     private Path directory;
@@ -99,10 +101,23 @@ class SmallTemporaryDiskTest {
     private Flux<?> writes(int mebibytes, int commandBytes, int inFlight) {
         String command = "k=" + "x".repeat(commandBytes - 2);
         return Flux.range(0, (int) Math.ceil(mebibytes * 1_048_576.0 / commandBytes))
-                .flatMap(i -> nodes.get(0).propose(command), inFlight);
+                .flatMap(i -> propose(command), inFlight);
     }
 
-    /** No write is tried a second time. */
+    /**
+     * On a slow machine, the last writes of a burst use up their time limit while they wait for the earlier writes. Only such a write is
+     * tried again. A refusal before the time limit, a group that commits nothing, and a full disk remain failures.
+     */
+    private Mono<Void> propose(String command) {
+        RaftNode<String, Integer> node = nodes.get(0);
+        long deadline = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
+        long committed = node.status().commitIndex();
+        Predicate<Throwable> waitedBehindOthers = failure -> System.nanoTime() - deadline >= 0
+                && node.status().commitIndex() > committed
+                && nodes.stream().noneMatch(SmallTemporaryDiskTest::lacksRoom);
+        return node.propose(command).then().onErrorResume(waitedBehindOthers, failure -> propose(command));
+    }
+
     private void write(int mebibytes, int commandBytes, int inFlight) {
         Flux<Long> watch = Flux.interval(Duration.ofMillis(2))
                 .doOnNext(tick -> disks.forEach(disk -> peakBytes.accumulateAndGet(disk.usedBytes(), Math::max)));
