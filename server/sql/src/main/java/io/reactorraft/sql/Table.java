@@ -2,10 +2,12 @@ package io.reactorraft.sql;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
@@ -27,16 +29,21 @@ abstract class Table implements SqlGroupStore {
      */
     static final int MAX_RETRIES = 5;
 
+    /** How often {@link #createTable} looks again for a key that another instance may be about to add. */
+    static final int MAX_KEY_POLLS = 20;
+
+    private static final Duration KEY_POLL_INTERVAL = Duration.ofMillis(100);
+
     private static final String KEY = "group_name = ? AND record_name = ?";
 
     /** A query that returns no row, but fails if the table is missing or the user may not read it. */
     private static final String NO_ROWS =
             "SELECT group_name, record_name, version, content FROM reactor_raft WHERE 1 = 0";
 
+    private final StoreThreads threads = new StoreThreads();
     private final KeptConnection connection;
 
     Table(Function<StoreThreads, Mono<Link>> connector) {
-        StoreThreads threads = new StoreThreads();
         connection = new KeptConnection(connector.apply(threads), threads.serial());
     }
 
@@ -146,6 +153,22 @@ abstract class Table implements SqlGroupStore {
 
     @Override
     public Mono<Void> createTable() {
+        return createIfMissing().then(awaitKey());
+    }
+
+    /**
+     * H2 shows a new table to other sessions before it has added the table's key. An instance that lost the race to
+     * create the table therefore waits for the key. If the key does not come, {@link #check} reports that.
+     */
+    private Mono<Void> awaitKey() {
+        return call(link -> link.dialect() == Dialect.H2 ? requireKey(link) : Mono.<Void>empty())
+                .retryWhen(Retry.fixedDelay(MAX_KEY_POLLS, KEY_POLL_INTERVAL)
+                        .scheduler(threads.serial())
+                        .filter(SchemaException.class::isInstance))
+                .onErrorComplete(Exceptions::isRetryExhausted);
+    }
+
+    private Mono<Void> createIfMissing() {
         // Query the table first, because even CREATE TABLE IF NOT EXISTS needs the right to create. That statement can
         // also lose a race with another instance, so its failure counts only if the table is still missing.
         return call(link -> link.query(NO_ROWS, List.of())

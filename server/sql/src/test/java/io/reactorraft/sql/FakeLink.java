@@ -3,6 +3,7 @@ package io.reactorraft.sql;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import reactor.core.publisher.Mono;
 
 /** A connection that answers as the test says, and notes what happens to it. */
@@ -10,10 +11,12 @@ final class FakeLink implements Link {
 
     final List<String> events = new CopyOnWriteArrayList<>();
     Mono<Void> answer = Mono.empty();
+    Dialect dialect = Dialect.POSTGRESQL;
+    Predicate<String> findsNothing = sql -> false;
 
     @Override
     public Dialect dialect() {
-        return Dialect.POSTGRESQL;
+        return dialect;
     }
 
     @Override
@@ -28,7 +31,8 @@ final class FakeLink implements Link {
 
     @Override
     public Mono<List<Row>> query(String sql, List<Class<?>> columns, Object... parameters) {
-        return update(sql).thenReturn(List.of(new Row(List.of(Optional.of("primary"), Optional.empty()))));
+        Row row = new Row(List.of(Optional.of("primary"), Optional.empty()));
+        return update(sql).map(answered -> findsNothing.test(sql) ? List.of() : List.of(row));
     }
 
     @Override
