@@ -36,6 +36,7 @@ import reactor.core.publisher.Sinks;
 class SmallTemporaryDiskTest {
     private static final int LARGEST = (int) RaftConfig.defaults().maxProposalBytes();
     private static final Duration REQUEST_TIMEOUT = RaftConfig.defaults().requestTimeout();
+    private static final int BURST_BYTES = 8 << 20;
 
     @TempDir
     private Path directory;
@@ -100,22 +101,27 @@ class SmallTemporaryDiskTest {
     /** Overwrites one row. */
     private Flux<?> writes(int mebibytes, int commandBytes, int inFlight) {
         String command = "k=" + "x".repeat(commandBytes - 2);
+        boolean isBurst = inFlight > 1 && commandBytes * inFlight >= BURST_BYTES;
         return Flux.range(0, (int) Math.ceil(mebibytes * 1_048_576.0 / commandBytes))
-                .flatMap(i -> propose(command), inFlight);
+                .flatMap(
+                        i -> isBurst
+                                ? proposeInBurst(command)
+                                : nodes.get(0).propose(command).then(),
+                        inFlight);
     }
 
     /**
      * On a slow machine, the last writes of a burst use up their time limit while they wait for the earlier writes. Only such a write is
-     * tried again. A refusal before the time limit, a group that commits nothing, and a full disk remain failures.
+     * tried again. A refusal before the time limit, a group that commits nothing, and a disk that is still full remain failures.
      */
-    private Mono<Void> propose(String command) {
+    private Mono<Void> proposeInBurst(String command) {
         RaftNode<String, Integer> node = nodes.get(0);
         long deadline = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
         long committed = node.status().commitIndex();
         Predicate<Throwable> waitedBehindOthers = failure -> System.nanoTime() - deadline >= 0
                 && node.status().commitIndex() > committed
                 && nodes.stream().noneMatch(SmallTemporaryDiskTest::lacksRoom);
-        return node.propose(command).then().onErrorResume(waitedBehindOthers, failure -> propose(command));
+        return node.propose(command).then().onErrorResume(waitedBehindOthers, failure -> proposeInBurst(command));
     }
 
     private void write(int mebibytes, int commandBytes, int inFlight) {
