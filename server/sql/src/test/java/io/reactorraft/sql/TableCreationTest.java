@@ -1,5 +1,7 @@
 package io.reactorraft.sql;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,7 @@ class TableCreationTest {
     @Test
     void aKeyThatIsStillMissingAfterTheLastPollIsReported() {
         StepVerifier.create(createAndCheck(2 * Table.MAX_KEY_POLLS))
-                .expectErrorMessage(Diagnosis.noKey().getMessage())
+                .expectErrorMessage(requireNonNull(Diagnosis.noKey().getMessage()))
                 .verify(SOON);
     }
 
