@@ -31,8 +31,10 @@ class MassExpiryTest {
     private static final int THOUSANDS = Campaigns.share(200, 5);
     private static final int KEYS = THOUSANDS * 1_000;
 
-    /** If the puts take longer, the last keys fall due later, and the printed time is too long. */
-    private static final Duration LOADING = Duration.ofMillis(1_500 + 100L * THOUSANDS);
+    /** The time for all puts, after which the keys fall due. */
+    private static final Duration LOADING = Duration.ofMillis(1_500 + 250L * THOUSANDS);
+
+    private static final Duration MIN_LIFE = Duration.ofSeconds(1);
 
     private ServersForClients servers;
     private MemberProcesses members;
@@ -103,16 +105,16 @@ class MassExpiryTest {
     private Instant load() {
         Instant due = Instant.now().plus(LOADING);
         for (int i = 0; i < THOUSANDS; i++) {
-            long millis = Math.max(1_000, Duration.between(Instant.now(), due).toMillis());
+            long millis = Math.max(
+                    MIN_LIFE.toMillis(), Duration.between(Instant.now(), due).toMillis());
             http.apply(Write.thousand("due/" + i, "'text':'v','ttl':'" + millis + "ms'"));
         }
-        System.out.println(
-                "The last key was put " + Duration.between(Instant.now(), due).toMillis() + " ms before the deadline");
         return due;
     }
 
     /** The revision of each write tells how many keys had expired before that write. */
     private void writeUntilAllAreGone(LockClient session, long loaded, Instant due) {
+        boolean fallDueTogether = Instant.now().plus(MIN_LIFE).isBefore(due);
         LongSummaryStatistics millis = new LongSummaryStatistics();
         long expired = 0;
         for (long writes = 1; expired < KEYS; writes++) {
@@ -124,9 +126,13 @@ class MassExpiryTest {
                 millis.accept(Duration.between(begun, Instant.now()).toMillis());
             }
         }
-        System.out.println(KEYS + " keys were gone "
-                + Duration.between(due, Instant.now()).toMillis()
-                + " ms after their deadline. Meanwhile " + millis.getCount() + " pairs of a heartbeat and a write took "
+        if (fallDueTogether) {
+            System.out.println(KEYS + " keys were gone "
+                    + Duration.between(due, Instant.now()).toMillis() + " ms after their deadline.");
+        } else {
+            System.out.println("The puts were too slow for one deadline, so this run has no time for the expiry.");
+        }
+        System.out.println("While keys expired, " + millis.getCount() + " pairs of a heartbeat and a write took "
                 + Math.round(millis.getAverage()) + " ms on average, and " + millis.getMax() + " ms at most");
         assertThat(expired).isEqualTo(KEYS);
         if (Campaigns.areFull()) { // the few entries of a sample may all come between two writes
