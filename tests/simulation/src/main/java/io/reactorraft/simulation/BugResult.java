@@ -29,6 +29,8 @@ record BugResult(String id, String digest, List<Finding> findings) {
 
     static final String STORE = "store";
 
+    static final String FAILOVER = "failover";
+
     /**
      * What one suite found.
      *

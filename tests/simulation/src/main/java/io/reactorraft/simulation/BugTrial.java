@@ -55,7 +55,7 @@ final class BugTrial {
         List<Finding> findings = new ArrayList<>();
         try (BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
                 Patience patience = new Patience()) {
-            if (sources.hasBrokenRuntime() || simulationOf(id).equals(BugResult.DISK)) {
+            if (sources.hasBrokenRuntime() || List.of(BugResult.DISK, BugResult.FAILOVER).contains(simulationOf(id))) {
                 runtime(simulationOf(id), effort.most, core, patience, findings);
                 requireCheck(findings.get(0));
             } else {
@@ -110,7 +110,7 @@ final class BugTrial {
             scripts(sources, patience, findings);
             List<String> layers = Trials.all().stream().map(Trials::toString).toList();
             simulation(seedsOfControl(layers, bugs), core, patience, findings);
-            for (String suite : List.of(BugResult.REPLICAS, BugResult.DISK, BugResult.DEPLOYMENT, BugResult.STORE)) {
+            for (String suite : List.of(BugResult.REPLICAS, BugResult.DISK, BugResult.DEPLOYMENT, BugResult.STORE, BugResult.FAILOVER)) {
                 runtime(suite, seedsOfControl(List.of(suite), bugs), core, patience, findings);
             }
         }
@@ -130,6 +130,7 @@ final class BugTrial {
             case 'B' -> BugResult.DEPLOYMENT;
             case 'D' -> BugResult.STORE;
             case 'K' -> BugResult.DISK;
+            case 'M' -> BugResult.FAILOVER;
             default -> BugResult.REPLICAS;
         };
     }

@@ -1,7 +1,9 @@
 package io.reactorraft.simulation;
 
 import io.reactorraft.simulation.deployment.DeploymentRun;
+import io.reactorraft.simulation.deployment.FailoverRun;
 import io.reactorraft.simulation.deployment.Reached;
+import io.reactorraft.simulation.deployment.Reached.Form;
 import io.reactorraft.simulation.deployment.StoreRun;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,6 +42,9 @@ final class DeploymentCommand implements Callable<Integer> {
             description = "the instances meet in a store that has faults, too, and run scheduled jobs")
     private boolean hasStore;
 
+    @Option(names = "--failover", description = "the store fails over to a standby that lacks its last writes")
+    private boolean failsOver;
+
     private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
     private final List<String> dropped = new ArrayList<>();
     private long events;
@@ -47,20 +53,21 @@ final class DeploymentCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
+        Form form = failsOver ? Form.STANDBY : hasStore ? Form.STORE : Form.LIST;
         Hooks.onErrorDropped(error -> dropped.add("an error was dropped: " + error));
         try {
             for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
                 Consumer<String> story = tell ? out::println : null;
-                add(seed, hasStore ? StoreRun.run(seed, story) : DeploymentRun.run(seed, story), out);
+                add(seed, run(form, seed, story), out);
             }
         } finally {
             Hooks.resetOnErrorDropped();
         }
         List<Reached> missed = new ArrayList<>();
-        for (Reached each : Reached.of(hasStore)) {
+        for (Reached each : Reached.of(form)) {
             long count = reached.getOrDefault(each, 0L);
-            out.println(each + " " + count + " (at least " + each.leastIn(seeds.count(), hasStore) + ")");
-            if (count < each.leastIn(seeds.count(), hasStore)) {
+            out.println(each + " " + count + " (at least " + each.leastIn(seeds.count(), form) + ")");
+            if (count < each.leastIn(seeds.count(), form)) {
                 missed.add(each);
             }
         }
@@ -71,6 +78,14 @@ final class DeploymentCommand implements Callable<Integer> {
         return violations == 0 && missed.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
+    private static DeploymentRun.Result run(Form form, long seed, @Nullable Consumer<String> story) {
+        return switch (form) {
+            case LIST -> DeploymentRun.run(seed, story);
+            case STORE -> StoreRun.run(seed, story);
+            case STANDBY -> FailoverRun.run(seed, story);
+        };
+    }
+
     private void add(long seed, DeploymentRun.Result result, PrintWriter out) {
         events += result.events();
         result.reached().forEach((each, count) -> reached.merge(each, count, Long::sum));
@@ -79,7 +94,7 @@ final class DeploymentCommand implements Callable<Integer> {
         if (violation != null) {
             violations++;
             out.println("seed " + seed + ": " + violation);
-            out.println("  replay: " + SimulationMain.REPLAY + "deployment" + (hasStore ? " --store" : "")
+            out.println("  replay: " + SimulationMain.REPLAY + "deployment" + (failsOver ? " --failover" : hasStore ? " --store" : "")
                     + " --tell --seeds " + seed);
         }
     }

@@ -2,6 +2,7 @@ package io.reactorraft.simulation;
 
 import io.reactorraft.core.StepTrace;
 import io.reactorraft.simulation.deployment.DeploymentRun;
+import io.reactorraft.simulation.deployment.FailoverRun;
 import io.reactorraft.simulation.deployment.StoreRun;
 import io.reactorraft.simulation.replicas.Mode;
 import io.reactorraft.simulation.replicas.ReplicaRun;
@@ -54,6 +55,11 @@ final class Suites {
     /** What this seed of {@code deployment --store} violates; null: nothing. */
     static @Nullable String store(long seed) {
         return StoreRun.run(seed, null).violation();
+    }
+
+    /** What this seed of {@code deployment --failover} violates; null: nothing. */
+    static @Nullable String failover(long seed) {
+        return FailoverRun.run(seed, null).violation();
     }
 
     /** Runs the script to its end; null, or why it cannot be read. */

@@ -94,7 +94,7 @@ final class Groups {
         }
         String leader = leadership.leaderId();
         String known = leader == null ? null : leaders.putIfAbsent(leadership.term(), leader);
-        if (known != null && !known.equals(leader)) {
+        if (known != null && !known.equals(leader) && !writes.mayFork()) {
             world.violation("term " + leadership.term() + " repeats: " + known + " and " + leader + " lead it");
         }
         if (instance.group() != null) {

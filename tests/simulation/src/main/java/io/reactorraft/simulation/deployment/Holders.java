@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Checks locks and leaderships. A fencing token never repeats. The tokens of a name only rise, and a new group has higher tokens than all
@@ -21,7 +21,8 @@ final class Holders {
     private final Map<String, Long> highestByName = new HashMap<>(); // within each group
     private final Map<String, Long> highestByGroup = new HashMap<>();
     private final List<Hold> holds = new ArrayList<>();
-    private Consumer<Grant> watcher = grant -> {};
+    private final List<BiConsumer<Instance, Grant>> watchers = new ArrayList<>();
+    private boolean mayFork;
 
     private record Hold(Instance instance, String group, Grant grant) {}
 
@@ -30,21 +31,26 @@ final class Holders {
         this.world = stage.world();
     }
 
-    void watch(Consumer<Grant> newWatcher) {
-        watcher = newWatcher;
+    void watch(BiConsumer<Instance, Grant> watcher) {
+        watchers.add(watcher);
+    }
+
+    /** From now on both halves of a group may grant locks, so nothing is promised about the grants. */
+    void allowFork() {
+        mayFork = true;
     }
 
     /** Work begins under this grant. What is returned is run when the work ends. */
     Runnable begins(Instance instance, Grant grant) {
         world.tell(instance.name(), () -> "has " + grant);
         stage.count(Reached.GRANT);
-        watcher.accept(grant);
+        watchers.forEach(watcher -> watcher.accept(instance, grant));
         Hold hold = new Hold(instance, instance.servedGroup(), grant);
-        if (!tokens.add(grant.fence())) {
+        if (!tokens.add(grant.fence()) && !mayFork) {
             world.violation("a token repeats: " + instance.name() + " gets " + grant);
         }
         holds.removeIf(each -> !each.instance.process().isRunning());
-        if (!instance.standsStill()) {
+        if (!instance.standsStill() && !mayFork) {
             requireRising(hold);
             holds.forEach(other -> requireApart(hold, other));
         }

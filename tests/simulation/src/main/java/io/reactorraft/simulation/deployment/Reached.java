@@ -98,29 +98,63 @@ public enum Reached {
     OUTCOME_OUTLASTS_A_CRASH(null, 1),
     UNREADABLE_RECORD(null, 1),
     OLD_COPY_OF_THE_STORE(null, 1),
-    STORE_TURNED_BACK(null, 1);
+    STORE_TURNED_BACK(null, 1),
+    FAILOVER_WITH_ONE_REPLICA(5),
+    FAILOVER_WITH_TWO_REPLICAS(30),
+    FAILOVER_WITH_THREE_REPLICAS(5),
+    TIE_LOST_IN_A_FAILOVER(15),
+    TAKEOVER_LOST_IN_A_FAILOVER(3),
+    FAILOVER_WITHIN_THE_WINDOW(10),
+    GROUP_FORKED(2),
+    WRITES_LOST_IN_A_FAILOVER(10),
+    CRASH_DURING_AN_OUTAGE(4),
+    CRASH_BESIDE_A_SLOW_STORE(4);
 
     private static final int FEWEST_RUNS = 25;
 
     private final @Nullable Integer withList;
     private final @Nullable Integer withStore;
+    private final @Nullable Integer withStandby;
+
+    /** The simulations, which differ in how their instances meet. */
+    public enum Form {
+        LIST,
+        STORE,
+        STANDBY
+    }
 
     /** How often in a hundred runs of each simulation; null: that simulation does not ask for it. */
     Reached(@Nullable Integer withList, @Nullable Integer withStore) {
         this.withList = withList;
         this.withStore = withStore;
+        this.withStandby = null;
+    }
+
+    /** How often in a hundred runs of the simulation of failovers. */
+    Reached(int withStandby) {
+        this.withList = null;
+        this.withStore = null;
+        this.withStandby = withStandby;
+    }
+
+    private @Nullable Integer inHundredRuns(Form form) {
+        return switch (form) {
+            case LIST -> withList;
+            case STORE -> withStore;
+            case STANDBY -> withStandby;
+        };
     }
 
     /** What a simulation asks for. */
-    public static List<Reached> of(boolean hasStore) {
+    public static List<Reached> of(Form form) {
         return Arrays.stream(values())
-                .filter(each -> (hasStore ? each.withStore : each.withList) != null)
+                .filter(each -> each.inHundredRuns(form) != null)
                 .toList();
     }
 
     /** How often this has to happen in so many runs. */
-    public long leastIn(long runs, boolean hasStore) {
-        int inHundredRuns = Objects.requireNonNullElse(hasStore ? withStore : withList, 0);
+    public long leastIn(long runs, Form form) {
+        int inHundredRuns = Objects.requireNonNullElse(inHundredRuns(form), 0);
         long share = inHundredRuns * runs / (runs < 100 ? 200 : 100); // few runs vary more
         return runs < FEWEST_RUNS ? 0 : Math.max(share, runs / 1_000);
     }

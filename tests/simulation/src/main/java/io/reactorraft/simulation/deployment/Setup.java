@@ -61,6 +61,13 @@ record Setup(
                 isTimed ? 500 : SLOW_RESTORE_MILLIS);
     }
 
+    /** Wall clocks differ by up to 2 s. Two groups that know nothing of each other have only the time to keep their tokens apart. */
+    static Setup withStandby(SimulatedWorld world) {
+        Setup any = withStore(world, false);
+        long skew = Math.min(1_000, any.largestSkewMillis);
+        return new Setup(any.settleMillis, any.maxVoters, any.zones, skew, any.isEarly, any.config, true, 500);
+    }
+
     /** The last member may take 10 s more to save the state. */
     Duration longestStop() {
         return config.stopGrace().plusSeconds(hasStore ? 10 : 0);

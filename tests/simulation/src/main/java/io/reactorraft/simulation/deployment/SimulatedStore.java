@@ -39,6 +39,10 @@ final class SimulatedStore {
     private Predicate<Write> holds = write -> false;
     private Fault fault = Fault.NONE;
     private long calls;
+    private long slowCallNanos;
+
+    /** Counts the primaries that were lost. A call that is on its way to a lost primary has no effect. */
+    private int primary;
 
     /** What is wrong with the way to the store. */
     enum Fault {
@@ -110,6 +114,20 @@ final class SimulatedStore {
         return records;
     }
 
+    /** The primary ends, and a standby with these records takes its place. The faults say when the standby answers. */
+    void losePrimary(Map<String, GroupStore.Versioned> standby) {
+        world.tell("store", () -> "loses its primary");
+        primary++;
+        records.clear();
+        records.putAll(standby);
+    }
+
+    /** From now on each call takes this long, and waits for the earlier calls of its process, as on one connection. */
+    void slowDown(long millis) {
+        world.tell("store", () -> "takes " + millis + " ms for each call");
+        slowCallNanos = Stage.nanos(millis);
+    }
+
     long calls() {
         return calls;
     }
@@ -128,6 +146,7 @@ final class SimulatedStore {
     void heal() {
         fail(Fault.NONE);
         ownFaults.clear();
+        slowCallNanos = 0;
         release();
     }
 
@@ -171,6 +190,7 @@ final class SimulatedStore {
 
     private final class Connection implements GroupStore {
         private final SimulatedProcess process;
+        private long busyUntilNanos;
 
         Connection(SimulatedProcess process) {
             this.process = process;
@@ -231,12 +251,20 @@ final class SimulatedStore {
                     stage.count(Reached.LATE_WRITE);
                     world.after(PATIENCE.toNanos() + stage.nanosUpTo(40_000), () -> answer.after(0, effect.get()));
                 } else if (now != Fault.SILENT) {
-                    world.after(travel(now), () -> reply(now, answer, effect.get()));
+                    int addressed = primary;
+                    world.after(
+                            travel(now) + queueing(),
+                            () -> reply(now, answer, addressed == primary ? effect.get() : null));
                 }
             });
         }
 
-        private <T> void reply(Fault now, Answer<T> answer, T result) {
+        private long queueing() {
+            busyUntilNanos = slowCallNanos == 0 ? world.now() : Math.max(busyUntilNanos, world.now()) + slowCallNanos;
+            return busyUntilNanos - world.now();
+        }
+
+        private <T> void reply(Fault now, Answer<T> answer, @Nullable T result) {
             if (now == Fault.LOSES_ANSWERS && world.percent(50)) {
                 stage.count(Reached.LOST_ANSWER);
                 answer.after(world.percent(50) ? travel(now) : 2 * PATIENCE.toNanos(), null);

@@ -77,7 +77,8 @@ public final class StoreRun {
     /** Runs the seed on the caller's thread. {@code story} is told every step; null: nobody is. */
     public static DeploymentRun.Result run(long seed, @Nullable Consumer<String> story) {
         Scenario scenario = seed % 2 == 0 ? null : SCENARIOS.get(Math.floorMod(seed / 2, SCENARIOS.size()));
-        StoreScene scene = new StoreScene(new SimulatedWorld(seed, story), scenario != null && scenario.isTimed);
+        SimulatedWorld world = new SimulatedWorld(seed, story);
+        StoreScene scene = new StoreScene(world, Setup.withStore(world, scenario != null && scenario.isTimed));
         scene.sendRequests();
         if (scenario == null) {
             playByChance(scene);

@@ -33,9 +33,9 @@ final class StoreScene {
     private long longestSessionMillis;
     private boolean isQuiet;
 
-    StoreScene(SimulatedWorld world, boolean isTimed) {
+    StoreScene(SimulatedWorld world, Setup setup) {
         this.world = world;
-        this.stage = new Stage(world, Setup.withStore(world, isTimed));
+        this.stage = new Stage(world, setup);
         this.checks = Checks.of(stage);
         this.store = new SimulatedStore(stage);
         this.records = new StoredRecords(stage, store);

@@ -54,6 +54,11 @@ final class StoredRecords {
         return latest;
     }
 
+    /** The group's record among these records. */
+    static GroupRecord groupIn(Map<String, GroupStore.Versioned> records) {
+        return parse(GroupRecord.parser(), Objects.requireNonNull(records.get(SimulatedStore.RECORD)));
+    }
+
     private void written(GroupRecord next) {
         stage.world()
                 .tell(

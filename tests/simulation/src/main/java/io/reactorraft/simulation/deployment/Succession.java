@@ -41,7 +41,7 @@ final class Succession {
             }
         });
         checks.holders()
-                .watch(grant ->
+                .watch((instance, grant) ->
                         requireBelow("token", grant.fence(), records.latest().getTokenCeiling()));
     }
 

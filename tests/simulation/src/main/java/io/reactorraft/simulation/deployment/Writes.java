@@ -24,14 +24,28 @@ final class Writes {
     private final Set<Long> applied = new HashSet<>();
     private final Map<Long, Throwable> refused = new HashMap<>();
     private final Map<String, Long> lastCommands = new HashMap<>(); // of the groups that were replaced
+    private final List<Line> acknowledged = new ArrayList<>();
+    private final Map<Fork, Line> forks = new HashMap<>();
     private long commands;
+    private boolean mayFork;
 
     private record Place(long term, long index) {}
 
     private record Step(Line before, Committed<Long> call, Line after) {}
 
+    private record Fork(Line before, long command) {}
+
     Writes(SimulatedWorld world) {
         this.world = world;
+    }
+
+    /** From now on both halves of a group may take writes. States are still tracked, but answers are no longer judged. */
+    void allowFork() {
+        mayFork = true;
+    }
+
+    boolean mayFork() {
+        return mayFork;
     }
 
     long nextCommand() {
@@ -50,20 +64,28 @@ final class Writes {
     /** The state after this entry. */
     Line applies(String instance, Line state, Committed<Long> entry) {
         long command = entry.command();
+        Step known = steps.get(new Place(entry.term(), entry.index()));
+        if (mayFork && (known == null || !known.before.equals(state) || !known.call.equals(entry))) {
+            return forks.computeIfAbsent(new Fork(state, command), fork -> newLine(state, entry));
+        }
         Step step = steps.computeIfAbsent(new Place(entry.term(), entry.index()), place -> {
             if (!applied.add(command)) {
                 world.violation(instance + " applies command " + command + " a second time");
             } else if (refused.containsKey(command)) {
                 world.violation(instance + " applies command " + command + " after " + refused.get(command));
             }
-            lines.add(new Line(lines.size(), state, command, entry.term()));
-            return new Step(state, entry, line(lines.size() - 1L));
+            return new Step(state, entry, newLine(state, entry));
         });
         if (!step.before.equals(state) || !step.call.equals(entry)) {
             world.violation("replicas differ: " + instance + " applies " + entry + " to " + state
                     + ", where another has applied " + step.call + " to " + step.before);
         }
         return step.after;
+    }
+
+    private Line newLine(Line before, Committed<Long> entry) {
+        lines.add(new Line(lines.size(), before, entry.command(), entry.term()));
+        return line(lines.size() - 1L);
     }
 
     /** A stream emits this command to a subscriber that has this state. Answers the state after it. */
@@ -86,7 +108,7 @@ final class Writes {
     /** The client was told that the command is not applied, and never will be. */
     void refused(String instance, long command, Throwable why) {
         refused.put(command, why);
-        if (applied.contains(command)) {
+        if (applied.contains(command) && !mayFork) {
             world.violation(instance + " answers the applied command " + command + " with " + why);
         }
     }
@@ -94,6 +116,10 @@ final class Writes {
     void acknowledged(String instance, String group, long command, Applied<Long> result) {
         Line state = line(result.result());
         world.tell(instance, () -> "acknowledges " + state);
+        acknowledged.add(state);
+        if (mayFork) {
+            return;
+        }
         Step step = steps.get(new Place(result.term(), result.index()));
         if (step == null || step.call.command() != command || !step.after.equals(state)) {
             world.violation(instance + " acknowledges command " + command + " with the result of another: " + result);
@@ -102,6 +128,11 @@ final class Writes {
             world.violation("two groups: " + instance + " acknowledges a write in the replaced group of " + group);
         }
         told(instance, group, state);
+    }
+
+    /** Whether this state has every write that was acknowledged, in any group. */
+    boolean areAllIn(Line state) {
+        return acknowledged.stream().allMatch(state::includes);
     }
 
     /** A linearizable read begins. What is returned takes the group that has answered, and the state. */
@@ -113,7 +144,7 @@ final class Writes {
                 world.violation("two groups: " + instance + " confirms a read in the replaced group of " + group);
             }
             Line least = before.getOrDefault(group, line(0));
-            if (!state.includes(least)) {
+            if (!state.includes(least) && !mayFork) {
                 world.violation("a write is lost: " + instance + " reads " + state + ", and clients know of " + least);
             }
             told(instance, group, state);
@@ -135,7 +166,7 @@ final class Writes {
         Line longest = answered.getOrDefault(group, line(0));
         if (state.includes(longest)) {
             answered.put(group, state);
-        } else if (!longest.includes(state)) {
+        } else if (!longest.includes(state) && !mayFork) {
             world.violation(
                     "a write is lost: " + instance + " answers with " + state + ", and clients know of " + longest);
         }

@@ -10,6 +10,8 @@
  *   <li>{@code StoreRun} plays one seed of instances that meet in a {@code SimulatedStore}, with the parts above in a {@code StoreScene}.
  *       {@code StoreSteps}, {@code StoreTimes}, {@code StoreRaces}, {@code StateRaces} and {@code StoreMishaps} are what happens there.
  *       {@code StoredRecords}, {@code Succession} and {@code Firings} check.
+ *   <li>{@code FailoverRun} plays one seed in which that store fails over to a standby. {@code Failover} is what happens, and
+ *       {@code FailoverChecks} checks.
  * </ul>
  *
  * <p>All runs on the caller's thread, in virtual time.
