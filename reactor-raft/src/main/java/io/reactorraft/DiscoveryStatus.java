@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param id of the present membership
  * @param address where other instances reach this one; null until the list has named an address of this machine
  * @param readyToServe whether a readiness probe should pass: the instance has caught up with a leader, or {@link ReadinessConfig} lets it
- *     go on without one. It never becomes false again
+ *     go on without one. In a store it also waits up to 5 s for a vote that is due. It never becomes false again
  * @param listed the latest answer of the {@link Discovery}, sorted
  * @param waitsFor the addresses that keep this instance from a group; empty for a member
  * @param group the latest group with which this instance has caught up; null: none so far

@@ -17,7 +17,7 @@ final class Leader implements RoleState {
     final Proposals proposals;
     final LeaderLease lease;
     final Handover handover;
-    private final LeaderReads reads;
+    final LeaderReads reads;
     private final RoleContext context;
     private final CoreConfig config;
     private final NodeState node;
@@ -40,6 +40,7 @@ final class Leader implements RoleState {
         log = context.log();
         ownAcceptance = log.lastIndex();
         lastIndexOfFormerVoters = log.lastIndex();
+        node.leadsThisTerm();
         timer = new Countdown(config.electionTicks);
         followers = new Followers(config, node.configuration(), log.lastIndex());
         lease = new LeaderLease(context.promises(), node, log, followers);

@@ -33,6 +33,7 @@ final class LeaderReads {
 
     private final ArrayDeque<Numbered> unconfirmed = new ArrayDeque<>();
     private long newest;
+    private boolean hasRoundsWithoutReads;
 
     LeaderReads(RoleContext context, Followers followers, Replication replication) {
         this.config = context.config();
@@ -76,9 +77,20 @@ final class LeaderReads {
         return !unconfirmed.isEmpty();
     }
 
-    /** The number of the newest read in eight bytes, the highest byte first. It is empty if no read waits for heartbeats. */
+    /** Takes a number without a read. The next heartbeats carry that number, so their answers show that they were sent after this call. */
+    long beginRound() {
+        hasRoundsWithoutReads = true;
+        return ++newest;
+    }
+
+    /** The highest number that a quorum of the current configuration has confirmed. */
+    long confirmedRound() {
+        return followers.confirmedBy(node.quorum(), member -> member.confirmedRead, newest);
+    }
+
+    /** The newest number in eight bytes, the highest byte first. It is empty if nothing waits for heartbeats. */
     ByteString heartbeatContext() {
-        byte[] bytes = new byte[awaitHeartbeats() ? Long.BYTES : 0];
+        byte[] bytes = new byte[awaitHeartbeats() || hasRoundsWithoutReads ? Long.BYTES : 0];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = (byte) Long.rotateLeft(newest, (i + 1) * Byte.SIZE);
         }

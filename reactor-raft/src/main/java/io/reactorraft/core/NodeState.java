@@ -22,6 +22,7 @@ final class NodeState {
     private long votersSince;
     private boolean wasSoleVoter;
     private Tie tie = Tie.NONE;
+    private long lastLedTerm;
 
     /** The progress of this node in breaking a tie, in this term and with these voters. See {@link TieBreak}. */
     private enum Tie {
@@ -125,6 +126,15 @@ final class NodeState {
     /** Whether this node, which is one of two voters, would still be needed for every decision under the other configuration. */
     boolean keepsItsVetoIn(Configuration next) {
         return next.decidesLike(configuration) || next.isSoleVoter(id);
+    }
+
+    void leadsThisTerm() {
+        lastLedTerm = term;
+    }
+
+    /** The latest term that this node has led since its start, or 0. */
+    long lastLedTerm() {
+        return lastLedTerm;
     }
 
     void askToGoAlone() {

@@ -28,6 +28,9 @@ public final class TieBreak {
      */
     public record Request(long term, long index, long votersSince) {}
 
+    /** A round of heartbeats of the leader of this term. */
+    public record Round(long term, long number) {}
+
     private final RaftCore core;
     private final NodeState node;
     private final RaftLog log;
@@ -134,6 +137,38 @@ public final class TieBreak {
             core.become(candidate.verdict());
         }
         return true;
+    }
+
+    /** Begins a round with the next heartbeats, and returns null if this node does not lead. The round sends no message of its own. */
+    public @Nullable Round beginRound() {
+        return core.role() instanceof Leader leader ? new Round(node.term(), leader.reads.beginRound()) : null;
+    }
+
+    /**
+     * Whether this leader's quorum has answered the round. A follower enters a new term before it asks, so the other voter had not asked when
+     * the round began.
+     */
+    public boolean isAnswered(Round round) {
+        return round.term == node.term()
+                && core.role() instanceof Leader leader
+                && leader.reads.confirmedRound() >= round.number;
+    }
+
+    /**
+     * Commits the whole log of one of two voters that ends without a leader, and returns whether that has committed anything. The missing
+     * leader may have acknowledged these entries, and the next group begins with applied entries only. Both voters have the entries, so no
+     * leader can replace them. That does not hold if this node has appended the last entry itself.
+     */
+    public boolean commitWhatBothHave() {
+        boolean isShared = !otherVoter().isEmpty()
+                && core.role().leaderId().isEmpty()
+                && log.lastTerm() != node.lastLedTerm()
+                && log.lastIndex() > log.commit()
+                && !mayBeOutvoted();
+        if (isShared) {
+            log.commitTo(log.lastIndex());
+        }
+        return isShared;
     }
 
     /** Whether this node is a quorum by itself. Its next change of the voters can only take the other vote away. */

@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
  * <p>A change is atomic, and durable before it is confirmed. A read sees every confirmed change, so it must not go to a read replica. A
  * change that fails, or is cancelled, may still take effect. The message of an error is shown to operators.
  *
- * <p>The node has a few calls under way at a time, and cancels each after {@link #PATIENCE}. A call that hangs must not hold up later calls
+ * <p>The node makes one call at a time, and cancels each after {@link #PATIENCE}. A call that hangs must not hold up later calls
  * once it is cancelled. Names are compared exactly. Whoever makes a store closes it, after the node has stopped.
  *
  * <p><b>Threads.</b> Any. Nothing happens before a subscription, and nothing blocks the caller.

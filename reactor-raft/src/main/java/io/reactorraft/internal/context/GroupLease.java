@@ -58,12 +58,23 @@ public interface GroupLease {
     default void vouch(@Nullable WholeVoters whole) {}
 
     /**
-     * Reads the record, lets the core decide, and has the record name this member alone. Emits the request if the record has taken it, and
-     * is empty otherwise. Never fails.
+     * Reads the record, lets the core decide, and has the record name this member alone. Emits the request if the record has taken it in
+     * time, and is empty if the core no longer asks. Fails with a {@link TieRefusedException}, or with the error of the store.
      */
     default Mono<TieBreak.Request> breakTie(Function<GroupRecord, Mono<TieBreak.Request>> decide) {
         return Mono.empty();
     }
+
+    /**
+     * This leader begins a round of heartbeats. It runs the result once its quorum has answered that round, which shows that the other of
+     * two voters had not broken a tie. A tie may be broken only soon after such a contact.
+     */
+    default Runnable beginContact() {
+        return () -> {};
+    }
+
+    /** This member follows the other of two voters. It asks that leader for a contact, unless the last contact is recent. */
+    default void keepContact() {}
 
     /** What this node shows when it asks to join. */
     default ByteString proof() {
@@ -78,5 +89,14 @@ public interface GroupLease {
     /** Answers another member. */
     default Mono<LeaseReport> answer(String peerId, LeaseQuestion question) {
         return Mono.error(RaftException.Rejected.notAppended("this group does not meet in a store"));
+    }
+
+    /** This voter may not continue alone. The message completes a sentence that ends with "because". */
+    final class TieRefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public TieRefusedException(String reason) {
+            super(reason, null, false, false);
+        }
     }
 }

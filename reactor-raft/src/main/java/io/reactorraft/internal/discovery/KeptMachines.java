@@ -6,6 +6,7 @@ import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.SearchRank;
 import io.reactorraft.spi.Metric;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,11 +89,33 @@ public final class KeptMachines {
      * the loss is logged and the instance goes on.
      */
     public Mono<String> saveUnlessPartOf(GroupOrigin group, String id) {
+        return saveIf(view -> !isPartOf(group, view), id)
+                .doOnNext(outcome -> LOG.error(
+                        "{} goes over to the group that {} bootstrapped, which may lack writes of its own group. {}",
+                        instance.logPrefix(id),
+                        group.getFounder(),
+                        outcome));
+    }
+
+    /**
+     * Saves the held state to a file, and then forgets that state, because its group continues with another history. The
+     * index of the state could otherwise win a takeover against that history. Never fails.
+     */
+    public Mono<Void> discard(String id) {
+        return saveIf(view -> true, id)
+                .doOnNext(outcome -> LOG.error(
+                        "{} joins its group again, which may lack writes that this instance has acknowledged. {}",
+                        instance.logPrefix(id),
+                        outcome))
+                .then(Mono.fromRunnable(() -> held = null));
+    }
+
+    private Mono<String> saveIf(Predicate<AppliedView> mayBeLost, String id) {
         return Mono.defer(() -> {
             AppliedView view = held;
             if (view == null
                     || isSaved
-                    || isPartOf(group, view)
+                    || !mayBeLost.test(view)
                     || !instance.machines().haveState()) {
                 return Mono.empty();
             }
@@ -101,12 +124,7 @@ public final class KeptMachines {
                     .flatMap(states -> instance.services().workspace().save(id, states))
                     .publishOn(instance.control())
                     .map(this::saved)
-                    .onErrorResume(error -> Mono.just("Its state could not be saved, and is lost: " + error))
-                    .doOnNext(outcome -> LOG.error(
-                            "{} goes over to the group that {} bootstrapped, which may lack writes of its own group. {}",
-                            instance.logPrefix(id),
-                            group.getFounder(),
-                            outcome));
+                    .onErrorResume(error -> Mono.just("Its state could not be saved, and is lost: " + error));
         });
     }
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>So the instance becomes ready, and stays ready, in the first of these cases:
  *
  * <ul>
- *   <li>It has caught up with a leader.
+ *   <li>It has caught up with a leader. In a store, it has also waited for a vote that is due.
  *   <li>Early readiness is on, and for several rounds each address knew no leader or refused the connection.
  *   <li>It has seen no sign of a group for a long time, which is called its patience.
  * </ul>

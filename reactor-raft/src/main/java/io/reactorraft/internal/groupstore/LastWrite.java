@@ -113,9 +113,12 @@ public final class LastWrite {
         GroupOrigin group = Origins.of(state.roster());
         boolean isLast = ledTerm != 0 && !canOthersGoOn(state.roster());
         Function<Optional<BlobName>, Mono<Void>> write = saved -> change(seen -> {
+            if (seen.namesRivalOf(ledTerm, id)) {
+                return Mono.empty(); // This state is of another history, so its index says nothing about its age.
+            }
             GroupRecord.Builder record = seen.record().toBuilder();
             saved.ifPresent(name -> StateSaver.publish(record, name));
-            if (isLast && seen.mayBeRenewedBy(group, ledTerm)) {
+            if (isLast && seen.mayBeRenewedBy(group, ledTerm, id)) {
                 return ended(seen, record.build(), state, lastIndex);
             }
             // If the early mark has ended the group already, the record only has to learn that the state is final.
@@ -179,7 +182,7 @@ public final class LastWrite {
     private Mono<GroupRecord.Builder> ended(RecordVersion seen, GroupRecord before, AppliedView state, long lastIndex) {
         return onApplyThread(() -> Inventory.of(context.machines(), state)).flatMap(inventory -> {
             GroupRecord.Builder record = inventory
-                    .boundsInto(Renewals.continued(before, ledTerm))
+                    .boundsInto(Renewals.continued(before, ledTerm, id))
                     .setLeaseMillis(0)
                     .setStateIsFinal(isFinal(before.getState(), state, lastIndex));
             ClaimWriter claims = renewals == null ? new ClaimWriter(store.blobs(), id) : renewals.claimsAfter(seen);

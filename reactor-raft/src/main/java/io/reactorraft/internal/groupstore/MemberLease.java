@@ -6,6 +6,7 @@ import io.reactorraft.core.TieBreak;
 import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.node.LocalNode;
+import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
@@ -46,6 +47,9 @@ public final class MemberLease implements GroupLease {
      */
     private static final Duration HANDOVER_AFTER = Duration.ofMillis(4_500);
 
+    /** A follower of two voters asks its leader out of turn if their last contact is older than this. */
+    private static final Duration CONTACT_OVERDUE = Duration.ofMillis(1_500);
+
     private final StoreAccess store;
     private final StoreContext context;
     private final String id;
@@ -69,6 +73,11 @@ public final class MemberLease implements GroupLease {
 
     /** When this member last began a handover because it could not renew, or null if it never did. */
     private @Nullable Long handedOverNanos;
+
+    /** What the latest regular question has told the leader. A question out of turn must not contradict it. */
+    private boolean reachesStore;
+
+    private boolean isAskingOutOfTurn;
 
     public MemberLease(StoreAccess store, String id) {
         this.store = store;
@@ -124,6 +133,16 @@ public final class MemberLease implements GroupLease {
     @Override
     public boolean isElected() {
         return electedTerm != 0;
+    }
+
+    /** Returns whether this member is elected, and the latest known record does not let it renew. */
+    public boolean isRefused() {
+        long term = electedTerm;
+        return term != 0 && !store.record().latest().mayBeRenewedBy(group(), term, id);
+    }
+
+    private GroupOrigin group() {
+        return Origins.of(member().applier().view().roster());
     }
 
     /** Returns the term in which this member leads, or led when it stopped. Returns 0 otherwise. */
@@ -196,14 +215,28 @@ public final class MemberLease implements GroupLease {
 
     @Override
     public Mono<TieBreak.Request> breakTie(Function<GroupRecord, Mono<TieBreak.Request>> decide) {
-        return Mono.defer(() -> hasEnded
-                        ? Mono.empty()
-                        : new TieWrite(
-                                        store,
-                                        Origins.of(member().applier().view().roster()),
-                                        id)
-                                .run(decide))
+        return Mono.defer(() -> hasEnded ? Mono.empty() : new TieWrite(store, group(), id).run(decide))
                 .subscribeOn(context.control());
+    }
+
+    @Override
+    public Runnable beginContact() {
+        FailoverWindow.Moment now = store.window().now();
+        return () -> store.window().open(now);
+    }
+
+    @Override
+    public void keepContact() {
+        if (!store.window().isYoungerThan(CONTACT_OVERDUE)) {
+            context.control().post(() -> {
+                if (!isAskingOutOfTurn && !hasEnded) {
+                    isAskingOutOfTurn = true;
+                    refresh(reachesStore)
+                            .doOnTerminate(() -> isAskingOutOfTurn = false)
+                            .subscribe();
+                }
+            });
+        }
     }
 
     @Override
@@ -233,9 +266,15 @@ public final class MemberLease implements GroupLease {
                         handOverIfCutOff(own, peerId);
                     }
                     noteReach(peerId, question);
-                    return own.tryToStore(question.getStoreIndex()).then(Mono.fromSupplier(own::report));
+                    return own.tryToStore(question.getStoreIndex()).then(Mono.fromSupplier(() -> reportTo(peerId, own)));
                 })
                 .subscribeOn(context.control());
+    }
+
+    private LeaseReport reportTo(String peerId, Renewals own) {
+        WholeVoters whole = vouched;
+        boolean vouches = whole != null && !peerId.equals(id) && whole.getIdsList().contains(peerId);
+        return own.report().toBuilder().setWithholdsVouch(!vouches).build();
     }
 
     /**
@@ -282,11 +321,15 @@ public final class MemberLease implements GroupLease {
     }
 
     /**
-     * Asks the leader for the state of the lease, and passes the report to {@link StoreHealth}. The result never fails.
+     * Asks the leader for the state of the lease, and passes the report to {@link StoreHealth}. A leader that still vouches for
+     * this member has not broken a tie, so its report also opens the {@link FailoverWindow}. Heartbeats could not do
+     * that: they may have waited in a socket, and a leader that continues alone sends them too. The result never fails.
      *
      * @param reachesStore whether this member's own reads of the store succeed, so that it can offer to lead
      */
     public Mono<Void> refresh(boolean reachesStore) {
+        this.reachesStore = reachesStore;
+        Runnable confirmed = beginContact();
         return context.within(
                         LeaseTimes.RENEWAL,
                         askLeader(LeaseQuestion.newBuilder()
@@ -294,6 +337,8 @@ public final class MemberLease implements GroupLease {
                                         && !isElected()
                                         && store.record().mayTakeWrites())))
                 .doOnNext(store.health()::reported)
+                .filter(report -> !report.getWithholdsVouch())
+                .doOnNext(report -> confirmed.run())
                 .onErrorComplete()
                 .then();
     }

@@ -105,10 +105,34 @@ public record RecordVersion(
     }
 
     /**
+     * Returns whether a later call shows that the store has lost this version. Other instances may have written since
+     * the loss, so a higher version does not rule the loss out.
+     */
+    boolean isLostIn(long laterVersion, GroupRecord later) {
+        long firstTerm = later.getOrigin().getFirstTerm();
+        boolean tookOverAnOlderVersion = !later.getOrigin().equals(record.getOrigin())
+                && later.hasPredecessor()
+                && later.getPredecessor().getFirstTerm() == firstTerm
+                && later.getPredecessor().getVersion() < version;
+        return laterVersion < version || firstTerm < record.getOrigin().getFirstTerm() || tookOverAnOlderVersion;
+    }
+
+    /**
+     * Returns whether the record names another member as the leader of this term. A term has two leaders only if the
+     * store has lost the write that broke a tie.
+     */
+    boolean namesRivalOf(long term, String id) {
+        return record.hasLeader()
+                && record.getTerm() == term
+                && record.getLeader().getTerm() == term
+                && !record.getLeader().getId().equals(id);
+    }
+
+    /**
      * Returns whether the leader of this group and term may renew the record. A replaced group must not write into the
      * record of the next group, and a deposed leader must not write older claims over newer claims.
      */
-    boolean mayBeRenewedBy(GroupOrigin group, long term) {
-        return names(group) && record.getTerm() <= term;
+    boolean mayBeRenewedBy(GroupOrigin group, long term, String id) {
+        return names(group) && record.getTerm() <= term && !namesRivalOf(term, id);
     }
 }

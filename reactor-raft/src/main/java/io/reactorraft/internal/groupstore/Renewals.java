@@ -6,6 +6,7 @@ import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseReport;
+import io.reactorraft.proto.TermLeader;
 import io.reactorraft.proto.WholeVoters;
 import java.time.Duration;
 import java.util.Comparator;
@@ -66,7 +67,7 @@ final class Renewals {
     /** The record as the last successful renewal wrote it. */
     private RecordVersion written = RecordVersion.NONE;
 
-    /** Whether the latest attempt has succeeded. If not, the next attempt must read the record first. */
+    /** Whether the latest attempt has succeeded. */
     private boolean lastTrySucceeded;
 
     /** Whether the regular pause after a success is running. A request may cut only this pause short. */
@@ -163,16 +164,12 @@ final class Renewals {
     void renew() {
         Sinks.Empty<Void> thisTry = nextTry;
         nextTry = Sinks.empty();
-        // After a successful renewal the read can be skipped, unless this instance has seen a newer version since. That
-        // happens when this leader has broken a tie.
-        boolean isKnown = lastTrySucceeded && store.record().latest().version() <= written.version();
-        Mono<RecordVersion> known =
-                isKnown ? Mono.just(written) : store.record().read().doOnNext(this::forgetBlobsIfTurnedBack);
+        Mono<RecordVersion> known = store.record().readUnlessJustWritten().doOnNext(this::forgetBlobsIfTurnedBack);
         lastTrySucceeded = false;
         isRenewalRequested = false;
         isIdle = false;
         GroupOrigin group = Origins.of(member.applier().view().roster());
-        work.update(known.filter(seen -> seen.mayBeRenewedBy(group, term))
+        work.update(known.filter(seen -> seen.mayBeRenewedBy(group, term, member.id()))
                 .flatMap(this::write)
                 .doOnError(store.health()::failed)
                 .onErrorComplete()
@@ -224,12 +221,16 @@ final class Renewals {
      * Begins the next version of the record for the leader of this term. The saved state is not final, because the
      * group may have served since the save.
      */
-    static GroupRecord.Builder continued(GroupRecord before, long term) {
+    static GroupRecord.Builder continued(GroupRecord before, long term, String id) {
+        return ledBy(before, term, id).setRenewals(before.getRenewals() + 1).setStateIsFinal(false);
+    }
+
+    /** Gives the record this term, and names the only member that may write the record in this term. */
+    static GroupRecord.Builder ledBy(GroupRecord before, long term, String id) {
         return before.toBuilder()
                 .setTerm(term)
-                .setRenewals(before.getRenewals() + 1)
-                .setTermCeiling(Math.max(before.getTermCeiling(), term + TERMS_AHEAD))
-                .setStateIsFinal(false);
+                .setLeader(TermLeader.newBuilder().setTerm(term).setId(id))
+                .setTermCeiling(Math.max(before.getTermCeiling(), term + TERMS_AHEAD));
     }
 
     /**
@@ -239,7 +240,7 @@ final class Renewals {
      * If this leader breaks a tie later, only one of two writes that expect the same version can succeed.
      */
     private GroupRecord.Builder draft(GroupRecord before) {
-        GroupRecord.Builder next = continued(before, term);
+        GroupRecord.Builder next = continued(before, term, member.id());
         Optional.ofNullable(vouched.get()).ifPresent(next::setWhole);
         return saver.into(next)
                 .setLeaseMillis((int) LeaseTimes.LEASE.toMillis())

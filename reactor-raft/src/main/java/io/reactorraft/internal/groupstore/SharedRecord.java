@@ -3,6 +3,7 @@ package io.reactorraft.internal.groupstore;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.spi.GroupStore;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -27,6 +28,7 @@ public final class SharedRecord {
     private final StoreContext context;
     private final StoreCalls calls;
     private final StoreHealth health;
+    private final FailoverWindow window;
     private final StoreClock clock;
     private final RenewalWatch watch;
     private volatile RecordVersion latest = RecordVersion.NONE;
@@ -34,10 +36,14 @@ public final class SharedRecord {
     /** When the latest write failed, or null if the store has answered that write. */
     private @Nullable Long writeFailedNanos;
 
-    SharedRecord(StoreCalls calls, StoreHealth health) {
+    /** The version that this instance's latest write has stored, or -1 if that write has not succeeded. */
+    private long writtenVersion = -1;
+
+    SharedRecord(StoreCalls calls, StoreHealth health, FailoverWindow window) {
         this.context = calls.context();
         this.calls = calls;
         this.health = health;
+        this.window = window;
         this.clock = new StoreClock(calls);
         this.watch = new RenewalWatch(context);
     }
@@ -52,19 +58,25 @@ public final class SharedRecord {
 
     /** Reads the record. If the store has no record, the result has the version {@link GroupStore#ABSENT}. */
     public Mono<RecordVersion> read() {
-        return Mono.defer(() -> {
-            long known = latest.version();
+        return inTurn(() -> {
             clock.readIfDue();
             return calls.read(NAME)
                     .map(row -> see(
-                            row.version(),
-                            Envelope.parse(NAME, GroupRecord.parser(), Envelope.open(NAME, row.value())),
-                            known))
-                    .switchIfEmpty(
-                            Mono.fromSupplier(() -> see(GroupStore.ABSENT, GroupRecord.getDefaultInstance(), known)))
+                            row.version(), Envelope.parse(NAME, GroupRecord.parser(), Envelope.open(NAME, row.value()))))
+                    .switchIfEmpty(Mono.fromSupplier(() -> see(GroupStore.ABSENT, GroupRecord.getDefaultInstance())))
                     .doOnNext(seen -> health.readSucceeded())
                     .doOnError(error -> failed(error, false));
         });
+    }
+
+    /** Skips the read if the latest known version is this instance's own write. A compare-and-set notices any change. */
+    Mono<RecordVersion> readUnlessJustWritten() {
+        return Mono.defer(() -> latest.version() == writtenVersion ? Mono.just(latest) : read());
+    }
+
+    /** A call and the handling of its answer take one turn, so the answers are seen in the order of the calls. */
+    private Mono<RecordVersion> inTurn(Supplier<Mono<RecordVersion>> call) {
+        return calls.queue().inTurn(Mono.defer(call));
     }
 
     /**
@@ -96,18 +108,28 @@ public final class SharedRecord {
      * the record has changed. After an error the write may have happened all the same, so the caller must read again.
      */
     public Mono<RecordVersion> replace(RecordVersion before, GroupRecord content) {
-        return Mono.defer(() -> {
+        return inTurn(() -> {
+            if (latest.version() > before.version()) {
+                return Mono.empty(); // The record has changed while this write waited for its turn.
+            }
             // Versions follow the wall clock. If they began at 1, a record that was deleted and created again could
             // reach a version that a writer of the old group still expects.
             long version = Math.max(before.version() + 1, context.millis() * VERSIONS_PER_MILLI);
             GroupRecord next = dated(content, version);
+            FailoverWindow.Moment sent = window.now();
+            writtenVersion = -1;
             return calls.replace(NAME, before.version(), version, next.toByteString())
                     .doOnNext(isWritten -> {
                         writeFailedNanos = null;
                         health.writeEnded("");
                         clock.readIfDue();
                     })
-                    .mapNotNull(isWritten -> isWritten ? see(version, next, before.version()) : null)
+                    .filter(isWritten -> isWritten)
+                    .map(isWritten -> {
+                        writtenVersion = version;
+                        window.extend(sent);
+                        return see(version, next);
+                    })
                     .doOnError(error -> {
                         writeFailedNanos = context.nanoTime();
                         health.writeEnded(StoreContext.reason(error));
@@ -138,24 +160,16 @@ public final class SharedRecord {
         health.failed(error);
     }
 
-    /**
-     * Notes the version that a call has shown, and returns the latest known version.
-     *
-     * @param knownBefore the version that was known when the call began. A store shows a lower version only if it has
-     *     lost a confirmed write
-     */
-    private RecordVersion see(long version, GroupRecord record, long knownBefore) {
+    /** Notes the version that a call has shown, and returns it. */
+    private RecordVersion see(long version, GroupRecord record) {
         RecordVersion before = latest;
-        boolean isTurnedBack = version < knownBefore;
-        if (version < before.version() && !isTurnedBack) {
-            // A later call has overtaken this call, and has shown a newer version.
-            return before;
-        }
+        boolean isTurnedBack = before.isLostIn(version, record);
         boolean isSameRenewal = record.getOrigin().equals(before.record().getOrigin())
                 && record.getRenewals() == before.record().getRenewals();
         watch.saw(isSameRenewal && !isTurnedBack);
         if (isTurnedBack) {
             health.turnedBack(version == GroupStore.ABSENT ? "was deleted" : "was replaced by an older one");
+            window.close();
             // The group has renewed since the time in this older record, so the record's age must not count.
             watch.setAge(Duration.ZERO);
         }

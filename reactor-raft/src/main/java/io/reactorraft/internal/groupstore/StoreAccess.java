@@ -15,6 +15,7 @@ public final class StoreAccess {
 
     private final StoreCalls calls;
     private final StoreHealth health;
+    private final FailoverWindow window;
     private final SharedRecord record;
     private final Blobs blobs;
     private final SavedStates states;
@@ -25,7 +26,8 @@ public final class StoreAccess {
     public StoreAccess(StoreContext context, GroupStore store, String clusterId, Consumer<Throwable> fatal) {
         this.calls = new StoreCalls(context, store, clusterId + "/" + context.groupId());
         this.health = new StoreHealth(context);
-        this.record = new SharedRecord(calls, health);
+        this.window = new FailoverWindow(context);
+        this.record = new SharedRecord(calls, health, window);
         this.blobs = new Blobs(calls);
         this.states = new SavedStates(context, blobs, fatal);
         this.claims = new ClaimReader(context, blobs);
@@ -34,6 +36,10 @@ public final class StoreAccess {
 
     public StoreHealth health() {
         return health;
+    }
+
+    public FailoverWindow window() {
+        return window;
     }
 
     public SharedRecord record() {
@@ -55,6 +61,10 @@ public final class StoreAccess {
 
     StoreContext context() {
         return calls.context();
+    }
+
+    CallQueue calls() {
+        return calls.queue();
     }
 
     Blobs blobs() {

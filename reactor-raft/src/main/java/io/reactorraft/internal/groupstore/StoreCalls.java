@@ -13,11 +13,16 @@ import reactor.util.context.Context;
 /**
  * Makes all calls to the {@link GroupStore} for one group. The store may be the application's own code, so this class
  * shields the engine from it. Each call has a timeout, stays off the timer threads, and signals on the control queue.
+ * The timeout begins when the call gets its turn in the {@link CallQueue}.
  * This class also records the metrics of calls, and wraps each written value in its {@link Envelope}.
  *
  * @param group the group's name in the store, which consists of the cluster id and the group id
  */
-record StoreCalls(StoreContext context, GroupStore store, String group) {
+record StoreCalls(StoreContext context, GroupStore store, String group, CallQueue queue) {
+
+    StoreCalls(StoreContext context, GroupStore store, String group) {
+        this(context, store, group, new CallQueue(context.control()));
+    }
 
     Mono<GroupStore.Versioned> read(String name) {
         return call(() -> store.read(group, name));
@@ -45,15 +50,15 @@ record StoreCalls(StoreContext context, GroupStore store, String group) {
      * Reads the store's clock. The duration is not recorded, because a store without a clock answers without a call.
      */
     Mono<Instant> time() {
-        return limited(store::time);
+        return queue.inTurn(limited(store::time));
     }
 
     private <T> Mono<T> call(Supplier<Mono<T>> request) {
-        return Mono.defer(() -> {
+        return queue.inTurn(Mono.defer(() -> {
             long began = context.nanoTime();
             return limited(request)
                     .doOnSuccess(done -> context.record(Metric.STORE_CALL_DURATION, context.nanoTime() - began));
-        });
+        }));
     }
 
     private <T> Mono<T> limited(Supplier<Mono<T>> request) {

@@ -18,7 +18,9 @@
  *   <li>A <i>blob</i> holds a saved state, or the older claims (the <i>base</i>), in immutable <i>pieces</i>.
  *   <li>A voter is <i>whole</i> if it has every committed entry. A leader <i>vouches</i> for whole voters by naming
  *       them in the record, so that one of two voters can go on alone.
- *   <li>A store was <i>turned back</i> if it has lost confirmed writes, for example by a restore from a backup.
+ *   <li>A store was <i>turned back</i> if it has lost confirmed writes, for example by a restore from a backup,
+ *       or by a failover to an asynchronous standby.
+ *   <li>The <i>window</i> is the time after the last contact of two voters in which either may break a tie.
  * </ul>
  *
  * <pre>

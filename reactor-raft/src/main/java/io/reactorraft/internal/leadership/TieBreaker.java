@@ -4,6 +4,7 @@ import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.core.TieBreak;
+import io.reactorraft.internal.context.GroupLease.TieRefusedException;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.loop.Ticker;
 import io.reactorraft.proto.GroupRecord;
@@ -11,6 +12,7 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.proto.WholeVoters;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,9 @@ public final class TieBreaker {
     /** A follower that answers heartbeats, and takes no entry for so many election timeouts, holds up every write. */
     private static final int STUCK_TIMEOUTS = 2;
 
+    /** A failed attempt is repeated soon, because a tie can be broken only for a few seconds. */
+    private static final int ATTEMPTS_PER_TIMEOUT = 4;
+
     private final NodeContext node;
     private final NodeFitness health;
     private final LeadershipHandover handover;
@@ -46,6 +51,13 @@ public final class TieBreaker {
     private long ticksUntilRetry;
     private boolean isGone;
     private boolean isAsking;
+    private @Nullable Contact contact;
+
+    /** The reason that was last logged for not continuing alone. It is empty while the other voter answers. */
+    private String refusal = "";
+
+    /** A round of heartbeats that this leader has begun, and what to run once that round is answered. */
+    private record Contact(TieBreak.Round round, Runnable confirmed) {}
 
     public TieBreaker(NodeContext node, NodeFitness health, LeadershipHandover handover) {
         this.node = node;
@@ -90,6 +102,11 @@ public final class TieBreaker {
             stuckTicks = 0;
             ticksUntilRetry = 0;
             isGone = false;
+            refusal = "";
+        }
+        if (contact != null && core.tieBreak().isAnswered(contact.round())) {
+            contact.confirmed().run();
+            contact = null;
         }
         WholeVoters whole = wholeVoters(core);
         if (!Objects.equals(whole, vouched)) {
@@ -117,8 +134,11 @@ public final class TieBreaker {
         return WholeVoters.newBuilder().addIds(node.settings().id()).setIndex(index);
     }
 
-    /** A tick has passed. */
+    /** A tick has passed, and the core has not sent its heartbeats yet. */
     public void passTime(RawNode core) {
+        if (node.lease().breaksTies()) {
+            keepContact(core);
+        }
         if (otherVoter.isEmpty()) {
             return;
         }
@@ -132,22 +152,55 @@ public final class TieBreaker {
         lastMatch = other == null ? 0 : other.match();
     }
 
+    /** Keeps the window open in which this voter may break a tie. A leader does so with any voters, since they may become two at once. */
+    private void keepContact(RawNode core) {
+        if (contact == null || contact.round().term() != core.term()) {
+            TieBreak.Round round = core.tieBreak().beginRound();
+            contact = round == null ? null : new Contact(round, node.lease().beginContact());
+        }
+        if (!otherVoter.isEmpty() && otherVoter.equals(core.leaderId())) {
+            node.lease().keepContact();
+        }
+    }
+
     /** At the awaited tick, when the messages that came meanwhile have been read. */
     public void askIfDue(RawNode core) {
         // A leader that keeps silent wants the other voter to take over.
         boolean mayLead = health.mayCampaign() && !handover.isSilent();
-        if (isAsking || ticksUntilRetry > 0 || !mayLead || !isOtherVoterMissing(core)) {
+        boolean isMissing = isOtherVoterMissing(core);
+        refusal = isMissing ? refusal : "";
+        if (isAsking || ticksUntilRetry > 0 || !mayLead || !isMissing) {
             return;
         }
         isAsking = true;
         node.lease()
                 .breakTie(this::decide)
                 .singleOptional()
-                .subscribe(granted -> node.loop().post(later -> {
-                    isAsking = false;
-                    ticksUntilRetry = electionTicks / 2;
-                    granted.ifPresent(request -> goOnAlone(later, request));
-                }));
+                .subscribe(
+                        granted -> answered(later -> granted.ifPresent(request -> goOnAlone(later, request))),
+                        error -> answered(later -> refused(later, error)));
+    }
+
+    private void answered(Consumer<RawNode> outcome) {
+        node.loop().post(core -> {
+            isAsking = false;
+            ticksUntilRetry = electionTicks / ATTEMPTS_PER_TIMEOUT;
+            outcome.accept(core);
+        });
+    }
+
+    private void refused(RawNode core, Throwable error) {
+        String reason = error instanceof TieRefusedException
+                ? String.valueOf(error.getMessage())
+                : "its call to the store has failed: " + Objects.requireNonNullElse(error.getMessage(), error.toString());
+        if (isOtherVoterMissing(core) && !reason.equals(refusal)) {
+            refusal = reason;
+            LOG.warn(
+                    "{} does not continue without {}, the other of two voters, because {}",
+                    node.settings().logPrefix(),
+                    otherVoter,
+                    reason);
+        }
     }
 
     /** The leader waits less than the follower. So it is the leader that goes on if both live, and no election is needed. */
@@ -163,11 +216,24 @@ public final class TieBreaker {
         WholeVoters whole = record.getWhole();
         long namedAt = whole.getIdsList().contains(node.settings().id()) ? whole.getIndex() : 0;
         return Mono.create(sink -> node.loop().post(core -> {
-            TieBreak.Request request =
-                    isOtherVoterMissing(core) ? core.tieBreak().ask(record.getTerm(), namedAt) : null;
+            boolean isMissing = isOtherVoterMissing(core);
+            TieBreak.Request request = isMissing ? core.tieBreak().ask(record.getTerm(), namedAt) : null;
             follow(core); // Before the request leaves, or a renewal could name both voters again.
-            sink.success(request);
+            if (request == null && isMissing) {
+                sink.error(new TieRefusedException(whyNotAsked(core, record, namedAt)));
+            } else {
+                sink.success(request);
+            }
         }));
+    }
+
+    private static String whyNotAsked(RawNode core, GroupRecord record, long namedAt) {
+        if (record.getTerm() > core.term()) {
+            return "the record in the store has a later term";
+        }
+        return namedAt == 0
+                ? "the record in the store does not name it as a voter that has every committed entry"
+                : "the voters have changed since the record in the store named it, or are about to change";
     }
 
     private void goOnAlone(RawNode core, TieBreak.Request request) {

@@ -51,6 +51,7 @@ final class Attendance {
     private final Successors successors;
     private final long timeoutNanos;
     private final Map<String, Long> awaitedSinceNanos = new HashMap<>();
+    private final Probation probation = new Probation();
     private long nowNanos;
     private long listensSinceNanos;
 
@@ -94,7 +95,7 @@ final class Attendance {
             PeerProgress known = progress.get(id);
             boolean keepsUp = known != null
                     && !peers.hasHalted(id)
-                    && !(needsState && successors.isBehind(core, id))
+                    && !(needsState && (successors.isBehind(core, id) || probation.delays(id, nowNanos)))
                     && known.state() == ProgressState.REPLICATE
                     && known.match() + MembershipChanges.CAUGHT_UP_ENTRIES >= core.lastIndex();
             all.add(new Candidate(
@@ -143,6 +144,11 @@ final class Attendance {
         long awaited = nowNanos - awaitedSinceNanos.getOrDefault(id, nowNanos);
         Duration unheard = peers.silence(id);
         return unheard == null ? awaited : Math.min(awaited, unheard.toNanos());
+    }
+
+    /** This leader has broken the tie, and has taken this member's vote. */
+    void lostTie(String id) {
+        probation.lostVote(id, nowNanos);
     }
 
     /** Whether the group is to wait no longer for this member. */

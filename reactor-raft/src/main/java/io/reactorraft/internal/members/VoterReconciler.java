@@ -139,9 +139,13 @@ final class VoterReconciler implements MemberChanges {
     private boolean takeStep(RawNode core, Roster roster, List<Candidate> members, long nowNanos) {
         if (core.tieBreak().isAlone()) {
             // The other voter keeps its session as a learner, and gets its vote back once it has acknowledged this
-            // change.
+            // change and is not on probation.
             String other = core.tieBreak().otherVoter();
-            return propose(core, List.of(ConfStates.single(ConfChangeType.ADD_LEARNER, other)), List.of());
+            boolean isTaken = propose(core, List.of(ConfStates.single(ConfChangeType.ADD_LEARNER, other)), List.of());
+            if (isTaken) {
+                attendance.lostTie(other);
+            }
+            return isTaken;
         }
         // Stages come first, or votes would go to members that leave.
         boolean hasNewStages = roster.all().stream().anyMatch(member -> requests.stageOf(member) != member.getStage());

@@ -276,6 +276,11 @@ public final class LocalNode<C, R> implements RaftNode<C, R> {
         return own;
     }
 
+    /** Whether this member has committed entries that its leader lacks. */
+    public boolean isQuarantined() {
+        return parts.reader().isQuarantined();
+    }
+
     /** The lease was renewed, and requests may wait for it. */
     public void wake() {
         node.loop().wake();

@@ -8,6 +8,7 @@ import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
 import io.reactorraft.internal.members.PlannedStop;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +65,7 @@ final class NodeStop {
         parts.proposals().refuse(why);
         parts.reads().refuse(why);
         parts.streams().end(why);
-        Mono<Void> leave = node.lifecycle().hasFailed() ? Mono.empty() : leave();
+        Mono<Void> leave = node.lifecycle().hasFailed() ? Mono.empty() : leave().then(applyWhatBothHave(why));
         return run(leave, Mono.defer(this::endParts).subscribeOn(node.threads().loop()))
                 .then(node.settings().isSelfManaged() ? Mono.fromRunnable(parts.status()::forgetPeers) : Mono.empty())
                 .then(Mono.fromRunnable(start::detach))
@@ -173,6 +174,25 @@ final class NodeStop {
             return within(PlannedStop.SHARES_OF_GRACE, steps)
                     .doOnTerminate(() -> isShortOfTime = node.nanoTime() - inTimeUntil > 0);
         });
+    }
+
+    /**
+     * Applies the rest of the log if this member is one of two voters and has no leader, so that the saved state and the next group have
+     * all that the missing leader has acknowledged. Waiting proposals fail first, since the other voter may begin that group without them.
+     */
+    private Mono<Void> applyWhatBothHave(RaftException.Stopped why) {
+        if (!node.lease().breaksTies()) {
+            return Mono.empty();
+        }
+        AtomicLong lastIndex = new AtomicLong();
+        Mono<Void> committed = node.loop().ask((core, sink) -> {
+            if (core.tieBreak().commitWhatBothHave()) {
+                parts.proposals().end(why);
+                lastIndex.set(core.lastIndex());
+            }
+            sink.success();
+        });
+        return within(1, committed.then(until(() -> parts.applier().view().index() >= lastIndex.get(), share(1))));
     }
 
     /** A member that is alone has nobody to wait for. */

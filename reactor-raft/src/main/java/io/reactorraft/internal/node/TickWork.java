@@ -62,11 +62,11 @@ final class TickWork implements RunLoop.Turn {
         leases.update(core);
         log.tick();
         parts.health().tick(core, log, parts.applier(), parts.snapshots());
+        tieBreaker.passTime(core);
         parts.health().passTime(core);
         parts.handover().tick(core);
         parts.transfer().tick(core);
         lostLeader.tick(core);
-        tieBreaker.passTime(core);
         tieBreaker.askIfDue(core);
         if (parts.leadership().latest().leading()) {
             agreement.tick();

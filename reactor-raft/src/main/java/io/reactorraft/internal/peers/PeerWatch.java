@@ -80,7 +80,7 @@ public final class PeerWatch {
                 node.config().electionTimeout().multipliedBy(2).dividedBy(3));
         this.otherGroups = new OtherGroups(settings.id(), node.threads().nanoTime());
         this.departure = new Departure(node, members, refusals, otherGroups);
-        this.histories = new TwoHistories(settings, node.threads().nanoTime());
+        this.histories = new TwoHistories(settings, node.lease().breaksTies(), node.threads().nanoTime());
         this.lostMajority = new LostMajority(settings);
         this.withoutLeader = new WithoutLeader(node.config().electionTimeout());
         this.goneMembers = new GoneMembers(members);
@@ -301,10 +301,10 @@ public final class PeerWatch {
         }
         if (!readsBack) {
             histories.found(core.takeOtherHistories());
-            if (settings.isSelfManaged()) {
-                missingVoters.tick(status.latest(), members.roster().confState(), node.nanoTime());
-            } else {
+            if (!settings.isSelfManaged()) {
                 lostMajority.tick(status.latest(), node.nanoTime());
+            } else if (!node.lease().breaksTies()) { // A group in a store waits for its lease, and not for voters.
+                missingVoters.tick(status.latest(), members.roster().confState(), node.nanoTime());
             }
             raiseAlarms();
         }

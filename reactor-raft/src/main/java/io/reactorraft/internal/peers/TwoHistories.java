@@ -22,13 +22,15 @@ final class TwoHistories {
     static final long FORGOTTEN_AFTER_NANOS = 60_000_000_000L;
 
     private final NodeSettings settings;
+    private final boolean hasStore;
     private final LongSupplier nanoTime;
     private final Map<String, Proof> proofs = new TreeMap<>(); // by member; the core knows no strangers
 
     private record Proof(OtherHistory found, long nanos) {}
 
-    TwoHistories(NodeSettings settings, LongSupplier nanoTime) {
+    TwoHistories(NodeSettings settings, boolean hasStore, LongSupplier nanoTime) {
         this.settings = settings;
+        this.hasStore = hasStore;
         this.nanoTime = nanoTime;
     }
 
@@ -58,6 +60,11 @@ final class TwoHistories {
     /** The index is not told: it moves on, and each change would be logged. */
     private String message(OtherHistory other) {
         String self = settings.id();
+        if (hasStore) {
+            return "'" + self + "' and '" + other.peerId() + "' have committed different entries: the store has lost a"
+                    + " write, and has let both continue alone. One of them saves its state to a file, and joins"
+                    + " again by itself. The acknowledged writes in that file are missing in the group";
+        }
         if (other.leader() == Side.NEITHER) {
             return "'" + self + "' and '" + other.peerId()
                     + "' have committed different entries: a data directory was put"

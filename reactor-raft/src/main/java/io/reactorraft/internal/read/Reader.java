@@ -40,6 +40,10 @@ public final class Reader {
         return new Read<T>(Consistency.STALE, index, query).assembled();
     }
 
+    public boolean isQuarantined() {
+        return reads.quarantine() != null;
+    }
+
     /** Why the state of this node may not be shown just now; null if it may. */
     public @Nullable RaftException staleRefusal() {
         RaftException refused = applier.refusal();

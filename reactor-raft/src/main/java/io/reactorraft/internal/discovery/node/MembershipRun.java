@@ -287,6 +287,7 @@ final class MembershipRun<C, R> {
                 .publishOn(instance.control())
                 .doOnSuccess(instanceState.machines()::take)
                 .then(younger == null ? Mono.empty() : save(younger))
+                .then(ending.hasOtherHistory() ? instanceState.machines().discard(id) : Mono.empty())
                 .doOnSuccess(done -> forgetPeers(node));
     }
 

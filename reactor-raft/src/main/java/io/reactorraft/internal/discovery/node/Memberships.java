@@ -16,6 +16,8 @@ import io.reactorraft.internal.discovery.InstanceSettings;
 import io.reactorraft.internal.discovery.InstanceState;
 import io.reactorraft.internal.discovery.list.ListSearch;
 import io.reactorraft.internal.leadership.HandoverDrains;
+import io.reactorraft.internal.discovery.record.DueVote;
+import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.DiskStore;
 import io.reactorraft.internal.state.Machines;
@@ -256,7 +258,9 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
         GroupBegan now = describe(Origins.of(member.applier().view().roster()), membership.id());
         GroupBegan before = group;
         boolean isNew = before == null || !before.id().equals(now.id());
-        instanceState.readiness().caughtUp();
+        StoreAccess store = instanceState.store();
+        Mono<Void> voted = store == null ? Mono.empty() : new DueVote(instance, store, member).await();
+        voted.subscribe(nothing -> {}, instance.lifecycle()::fail, instanceState.readiness()::caughtUp);
         instanceState.reachability().admitted();
         // The stop was announced while the member was joining. Without this call, it could still be made a voter.
         if (isLeaving) {

@@ -89,18 +89,20 @@ public final class RecordWatch {
         return Mono.defer(() -> instance.pause(isHealthy() ? LeaseTimes.RENEWAL : RecordSearch.PAUSE))
                 .then(Mono.defer(() -> lease.refresh(readsInARow >= READS_BEFORE_OFFER)))
                 .then(Mono.defer(this::readIfInDoubt))
-                .then(Mono.fromSupplier(this::check))
-                .map(reason -> new EndOfMembership(reason, null))
+                .then(Mono.fromSupplier(this::check)
+                        .map(reason -> new EndOfMembership(reason, null))
+                        .switchIfEmpty(Mono.fromSupplier(this::checkHistory)))
                 .repeatWhenEmpty(Function.identity());
     }
 
+    /** A leader that the record refuses does not count. If it is the only voter, nothing would ever depose it. */
     private boolean hasLeader() {
-        return lease.isElected() || member.status().leadership().leaderId() != null;
+        return lease.isElected() ? !lease.isRefused() : member.status().leadership().leaderId() != null;
     }
 
     /** Returns whether this member follows a leader that renews on time, or leads and sees the record by renewing. */
     private boolean isHealthy() {
-        return lease.isElected() || (hasLeader() && store.health().isRenewed());
+        return hasLeader() && (lease.isElected() || store.health().isRenewed());
     }
 
     private Mono<RecordVersion> readIfInDoubt() {
@@ -143,23 +145,43 @@ public final class RecordWatch {
             instanceState.reports().members(member.id(), member.membership().members());
             return null;
         }
-        return reasonToGiveUp(seen, Duration.ofNanos(instance.nanoTime() - leaderSeenNanos));
+        return reasonToGiveUp(seen);
+    }
+
+    /**
+     * Ends the membership if another leader renews the lease, and this member can never follow that leader. Both have
+     * then continued alone, because the store has lost the write that broke their tie.
+     */
+    private @Nullable EndOfMembership checkHistory() {
+        boolean isRenewed = store.record().latest().unrenewedFor().compareTo(LeaseTimes.OVERDUE) < 0;
+        if (!isLeaderlessForLong() || !isRenewed || !(lease.isRefused() || member.isQuarantined())) {
+            return null;
+        }
+        store.health().turnedBack("has let two voters continue alone, so it has lost a write");
+        return new EndOfMembership(
+                "gives its group up, because another leader continues the group with another history", null, true);
+    }
+
+    private Duration leaderless() {
+        return Duration.ofNanos(instance.nanoTime() - leaderSeenNanos);
+    }
+
+    /** Without a successful read in this round, the known record may be out of date, so no conclusion is drawn. */
+    private boolean isLeaderlessForLong() {
+        Duration election = instance.settings().config().electionTimeout();
+        return readsInARow > 0 && leaderless().compareTo(election.multipliedBy(LEADERLESS_TIMEOUTS)) >= 0;
     }
 
     /** Returns why a member without a leader must give its group up, or null if it should keep waiting. */
-    private @Nullable String reasonToGiveUp(RecordVersion seen, Duration leaderless) {
-        boolean isLong = leaderless.compareTo(GroupSource.JOIN_TIMEOUT) >= 0;
+    private @Nullable String reasonToGiveUp(RecordVersion seen) {
+        boolean isLong = leaderless().compareTo(GroupSource.JOIN_TIMEOUT) >= 0;
         // A member that is still joining has none of the group's state, so it loses nothing by searching again.
         if (member.applier().view().index() == 0) {
             return isLong
                     ? "has heard from no leader for " + GroupSource.JOIN_TIMEOUT.toSeconds() + " s while it joined"
                     : null;
         }
-        // Without a successful read in this round, the known record may be out of date.
-        if (readsInARow == 0
-                || leaderless.compareTo(
-                                instance.settings().config().electionTimeout().multipliedBy(LEADERLESS_TIMEOUTS))
-                        < 0) {
+        if (!isLeaderlessForLong()) {
             return null;
         }
         if (seen.hasExpired()) {
@@ -174,10 +196,7 @@ public final class RecordWatch {
 
     /**
      * Gives the member the addresses that count as listed, which discovery by a list would take from DNS. The leader
-     * omits members that have been silent for {@link #GONE_AFTER}, which leads to their removal. A member without a
-     * leader lists no address, because it waits for the lease to run out and not for particular voters to return.
-     * With the empty list, {@code MissingVoters} counts every unreachable voter as gone, and so does not raise its
-     * alarm {@code NO_MAJORITY}. The empty list removes no member, because only a leader removes members.
+     * omits members that have been silent for {@link #GONE_AFTER}, which leads to their removal.
      */
     private void updateListedMembers() {
         long now = instance.nanoTime();
@@ -194,7 +213,7 @@ public final class RecordWatch {
         }
         member.groupMembers()
                 .listed(heardNanos.entrySet().stream()
-                        .filter(each -> hasLeader() && now - each.getValue() < GONE_AFTER.toNanos())
+                        .filter(each -> now - each.getValue() < GONE_AFTER.toNanos())
                         .map(Map.Entry::getKey)
                         .collect(Collectors.toSet()));
     }

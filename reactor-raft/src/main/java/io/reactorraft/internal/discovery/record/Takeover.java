@@ -13,6 +13,7 @@ import io.reactorraft.internal.groupstore.StatePositions;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.proto.Predecessor;
 import io.reactorraft.proto.SearchNote;
 import io.reactorraft.proto.StoredState;
 import io.reactorraft.replicated.Roster;
@@ -94,6 +95,22 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
     }
 
     /**
+     * Returns the floor of the new group's fencing tokens. It is above the last group's ceiling, and follows the clock in
+     * case the record was deleted.
+     *
+     * <p>The ceiling of a young group is ahead of the clock. The floor must rise with the time even then: a failover may
+     * have lost an earlier takeover of this very record, whose group has given out the tokens just above the ceiling.
+     * The floor rises at half the rate of the clock, so that the clock catches up.
+     */
+    private long firstToken(GroupRecord last) {
+        long millis = instance.threads().wallClock().millis();
+        long ageMillis = Math.max(0, millis - last.getOrigin().getTimeMillis());
+        return Math.max(
+                TimeUnit.MILLISECONDS.toMicros(millis),
+                last.getTokenCeiling() + TimeUnit.MILLISECONDS.toMicros(ageMillis) / 2);
+    }
+
+    /**
      * Writes the first record of the new group. The record keeps the saved state and the claims, in case this instance
      * dies before it stores its own. The group serves only after its first renewal.
      */
@@ -103,10 +120,7 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
             Map<String, Map<String, byte[]>> claims,
             List<Answer> answers) {
         SearchNote self = own.get();
-        // Fencing tokens begin above the last group's ceiling. The clock gives a floor even if the record was deleted.
-        long micros =
-                TimeUnit.MILLISECONDS.toMicros(instance.threads().wallClock().millis());
-        record.setTokenCeiling(Math.max(record.getTokenCeiling(), micros));
+        record.setTokenCeiling(firstToken(seen.record()));
         List<SearchNote> others =
                 answers.stream().flatMap(each -> Stream.ofNullable(each.note())).toList();
         FirstSnapshot first =
@@ -117,6 +131,10 @@ record Takeover(Instance instance, KeptMachines machines, StoreAccess store, Sup
                 .setRenewals(0)
                 .setLeaseMillis((int) LeaseTimes.LEASE.toMillis())
                 .clearWhole()
+                .clearLeader()
+                .setPredecessor(Predecessor.newBuilder()
+                        .setFirstTerm(first.origin().getFirstTerm())
+                        .setVersion(seen.version()))
                 .setHoldMillis(0)
                 .clearSecret()
                 .clearAddresses()

@@ -48,8 +48,11 @@ final class Failover {
         world.longestTravel(stage.nanosUpTo(300));
         passBusily(world.percent(70) ? 0 : world.between(0, 3_000));
         int lateness = (int) world.between(0, 3);
-        long splitMillis = world.oneOf(List.of(900L, 1_500L, world.between(0, 8_000), world.between(0, 35_000)));
         long failoverMillis = failoverMillis();
+        // Both voters can win only if the whole failover follows soon after the split.
+        long splitMillis = world.percent(failoverMillis < WINDOW_MILLIS ? 85 : 50)
+                ? world.between(900, 1_600)
+                : world.between(0, world.oneOf(List.of(8_000L, 35_000L)));
         if (lateness == 0) {
             sleepThrough(far, splitMillis + failoverMillis);
         }

@@ -37,6 +37,7 @@ final class FailoverChecks {
     private List<Instance> beforeTheLoss = List.of();
     private long overlapEndsNanos = Long.MAX_VALUE;
     private boolean mayFork;
+    private boolean hasForked;
 
     FailoverChecks(StoreScene scene) {
         this.scene = scene;
@@ -84,10 +85,8 @@ final class FailoverChecks {
     /** Lets time pass, and looks at all instances after each event. */
     void pass(long millis) {
         stage.awaitMoment(millis, () -> {
-            if (!mayFork) {
-                stage.running().forEach(this::look);
-                requireOneHolder();
-            }
+            stage.running().forEach(this::look);
+            requireOneHolder();
             return false;
         });
     }
@@ -100,6 +99,8 @@ final class FailoverChecks {
         Line longest = longestStates.getOrDefault(instance.servedGroup(), state);
         if (state.includes(longest)) {
             longestStates.put(instance.servedGroup(), state);
+        } else if (!longest.includes(state) && mayFork) {
+            hasForked = true;
         } else if (!longest.includes(state)) {
             scene.world.violation("positions repeat: " + instance.name() + " has " + state + ", and another " + longest);
         }
@@ -111,6 +112,7 @@ final class FailoverChecks {
 
     private void requireOneHolder() {
         if (scene.world.now() > overlapEndsNanos
+                && !mayFork
                 && scene.checks.holders().countOf(Jobs.LEADERSHIP) > 1
                 && stage.running().stream().noneMatch(Instance::standsStill)) {
             scene.world.violation("two holders outlast the lease and the session time: " + stage.running());
@@ -119,15 +121,11 @@ final class FailoverChecks {
 
     /** All instances reach each other and the store. */
     void expectOneLeader() {
-        if (mayFork && leaders() > 1) {
+        if (hasForked) {
             stage.count(Reached.GROUP_FORKED);
         }
         pass(ONE_LEADER_MILLIS);
-        stage.expect("at most one instance leads", 0, () -> leaders() <= 1);
-    }
-
-    private long leaders() {
-        return stage.running().stream().filter(Instance::leads).count();
+        stage.expect("at most one instance leads", 0, () -> stage.running().stream().filter(Instance::leads).count() <= 1);
     }
 
     /** The group is whole again. Acknowledged writes may be gone, but an instance that has lived to see that must raise an alarm. */

@@ -1,5 +1,6 @@
 package io.reactorraft.simulation.deployment;
 
+import io.reactorraft.Member;
 import io.reactorraft.testkit.SimulatedWorld;
 import io.reactorraft.testkit.SimulationReport;
 import java.util.List;
@@ -76,19 +77,17 @@ public final class FailoverRun {
         });
     }
 
-    /** The store answers each call of an instance after more than a second. The leader must outlast its follower, and keep its lock. */
+    /** The store answers each call of an instance after more than a second. The leader must outlast its follower. */
     private static void crashBesideASlowStore(StoreScene scene) {
         Instance leader = scene.leader();
-        scene.holdLock(leader);
         scene.keepGroup("only one of two instances had a fault", () -> {
             scene.store.slowDown(scene.world.between(1_000, 1_300));
             scene.stage.pass(scene.world.between(0, 12_000));
             scene.lose(scene.allBut(leader));
-            scene.stage.pass(25_000);
             scene.stage.expect(
-                    "the survivor leads and keeps its lock",
-                    0,
-                    () -> leader.leads() && scene.checks.holders().countOf("of " + leader.name()) == 1);
+                    "the survivor continues alone",
+                    12_000,
+                    () -> leader.leads() && leader.node().membership().members().stream().anyMatch(Member::learner));
             scene.stage.count(Reached.CRASH_BESIDE_A_SLOW_STORE);
         });
     }

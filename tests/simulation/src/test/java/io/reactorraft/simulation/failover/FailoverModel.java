@@ -26,6 +26,7 @@ record FailoverModel(Flaw flaw, int failoverTicks) {
 
     private static final int LAST_TERM = 2;
     private static final int BOTH = -1;
+    private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     /** A change of one rule. */
     enum Flaw {
@@ -124,6 +125,13 @@ record FailoverModel(Flaw flaw, int failoverTicks) {
 
         State with(Store next) {
             return new State(voters, next);
+        }
+
+        /** The generated code would give many states the same hash, and the search would take ten times as long. */
+        @Override
+        public int hashCode() {
+            return Long.hashCode(
+                    ((voters.get(0).hashCode() * GOLDEN + voters.get(1).hashCode()) * GOLDEN + store.hashCode()) * GOLDEN);
         }
 
         boolean isAlone(int self) {
