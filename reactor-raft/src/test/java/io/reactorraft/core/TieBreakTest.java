@@ -160,6 +160,59 @@ class TieBreakTest {
         assertThat(record.askedBy(leader)).isNull();
     }
 
+    @Test
+    void aRoundCountsOnlyOnceALaterHeartbeatIsAnswered() {
+        TieBreak tie = leader.raw().tieBreak();
+        TieBreak.Round first = Objects.requireNonNull(tie.beginRound());
+        assertThat(tie.isAnswered(first)).isFalse();
+        leader.tick(1);
+        cluster.settle();
+        TieBreak.Round second = Objects.requireNonNull(tie.beginRound());
+
+        assertThat(tie.isAnswered(first)).isTrue();
+        assertThat(tie.isAnswered(second)).isFalse();
+        assertThat(follower.raw().tieBreak().beginRound()).isNull();
+    }
+
+    @Test
+    void aFollowerThatHasAskedAnswersNoRound() {
+        cluster.isolate(follower);
+        ask(follower);
+        TieBreak.Round round = Objects.requireNonNull(leader.raw().tieBreak().beginRound());
+        cluster.heal();
+        leader.tick(1);
+        cluster.settle();
+
+        assertThat(leader.raw().tieBreak().isAnswered(round)).isFalse();
+    }
+
+    @Test
+    void aFollowerWithoutALeaderCommitsWhatBothVotersHave() {
+        leader.propose("acknowledged");
+        long index = leader.raw().lastIndex();
+        cluster.lose(message -> message.getCommit() >= index);
+        cluster.settle();
+        assertThat(leader.commands()).containsExactly("acknowledged");
+        assertThat(follower.raw().tieBreak().commitWhatBothHave()).isFalse();
+
+        follower.raw().forgetLeader();
+        assertThat(follower.raw().tieBreak().commitWhatBothHave()).isTrue();
+        cluster.settle();
+
+        assertThat(follower.commands()).containsExactly("acknowledged");
+    }
+
+    @Test
+    void aFormerLeaderDoesNotCommitWhatItHasAppendedItself() {
+        cluster.isolate(follower);
+        leader.propose("only here");
+        leader.tick(leader.raw().electionTicksLeft());
+        leader.tick(leader.raw().electionTicksLeft());
+        assertThat(leader.raw().role()).isNotEqualTo(RaftRole.LEADER);
+
+        assertThat(leader.raw().tieBreak().commitWhatBothHave()).isFalse();
+    }
+
     private void demoteAndPromoteTheFollower() {
         leader.proposeChange(change(ADD_LEARNER, "n2"));
         cluster.settle();

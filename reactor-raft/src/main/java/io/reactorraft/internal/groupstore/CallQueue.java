@@ -3,7 +3,6 @@ package io.reactorraft.internal.groupstore;
 import io.reactorraft.internal.threads.SerialQueue;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
@@ -11,7 +10,9 @@ import reactor.core.publisher.Sinks;
  * Runs an instance's calls to the store one at a time. A store usually has one connection. If the calls waited there,
  * their timeouts would include the wait, and a slow database would fail calls that it could have answered.
  *
- * <p>Work that consists of several calls can take one turn for all of them. Its calls then do not queue again.
+ * <p>Work that consists of several calls can take one turn for all of them. Its calls then do not queue again. Work that
+ * has begun is not cancelled with its caller, since a cancelled call may cost the connection, and its answer is needed
+ * to know the record.
  *
  * <p><b>Threads.</b> Any thread may subscribe. The state changes on the control queue.
  */
@@ -21,8 +22,8 @@ final class CallQueue {
     static final int MAX_WAITING = 64;
 
     private final SerialQueue control;
-    private final Deque<Sinks.Empty<Void>> waiting = new ArrayDeque<>();
-    private Sinks.@Nullable Empty<Void> running;
+    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private boolean isRunning;
 
     CallQueue(SerialQueue control) {
         this.control = control;
@@ -43,38 +44,37 @@ final class CallQueue {
             if (callers.hasKey(this)) {
                 return work;
             }
-            Sinks.Empty<Void> turn = Sinks.empty();
-            control.post(() -> enter(turn, goesFirst));
-            return turn.asMono()
-                    .then(work.contextWrite(own -> own.put(this, turn)))
-                    .doFinally(signal -> control.post(() -> leave(turn)));
+            Sinks.One<T> result = Sinks.one();
+            Runnable turn = () -> work.contextWrite(own -> own.put(this, result))
+                    .doFinally(signal -> control.post(this::runNext))
+                    .subscribe(result::tryEmitValue, result::tryEmitError, result::tryEmitEmpty);
+            control.post(() -> {
+                if (!enter(turn, goesFirst)) {
+                    result.tryEmitError(new IllegalStateException(MAX_WAITING + " calls already wait for the store"));
+                }
+            });
+            return result.asMono().doOnCancel(() -> control.post(() -> waiting.remove(turn)));
         });
     }
 
-    private void enter(Sinks.Empty<Void> turn, boolean goesFirst) {
+    private boolean enter(Runnable turn, boolean goesFirst) {
         if (goesFirst) {
             waiting.addFirst(turn);
         } else if (waiting.size() < MAX_WAITING) {
             waiting.addLast(turn);
         } else {
-            turn.tryEmitError(new IllegalStateException(MAX_WAITING + " calls already wait for the store"));
+            return false;
         }
-        advance();
+        if (!isRunning) {
+            runNext();
+        }
+        return true;
     }
 
-    private void leave(Sinks.Empty<Void> turn) {
-        if (turn.equals(running)) {
-            running = null;
-        } else {
-            waiting.remove(turn);
-        }
-        advance();
-    }
-
-    private void advance() {
-        if (running == null && !waiting.isEmpty()) {
-            running = waiting.remove();
-            running.tryEmitEmpty();
+    private void runNext() {
+        isRunning = !waiting.isEmpty();
+        if (isRunning) {
+            waiting.remove().run();
         }
     }
 }

@@ -266,14 +266,16 @@ public final class MemberLease implements GroupLease {
                         handOverIfCutOff(own, peerId);
                     }
                     noteReach(peerId, question);
-                    return own.tryToStore(question.getStoreIndex()).then(Mono.fromSupplier(() -> reportTo(peerId, own)));
+                    return own.tryToStore(question.getStoreIndex())
+                            .then(Mono.fromSupplier(() -> reportTo(peerId, own)));
                 })
                 .subscribeOn(context.control());
     }
 
     private LeaseReport reportTo(String peerId, Renewals own) {
         WholeVoters whole = vouched;
-        boolean vouches = whole != null && !peerId.equals(id) && whole.getIdsList().contains(peerId);
+        boolean vouches =
+                whole != null && !peerId.equals(id) && whole.getIdsList().contains(peerId);
         return own.report().toBuilder().setWithholdsVouch(!vouches).build();
     }
 

@@ -62,7 +62,8 @@ public final class SharedRecord {
             clock.readIfDue();
             return calls.read(NAME)
                     .map(row -> see(
-                            row.version(), Envelope.parse(NAME, GroupRecord.parser(), Envelope.open(NAME, row.value()))))
+                            row.version(),
+                            Envelope.parse(NAME, GroupRecord.parser(), Envelope.open(NAME, row.value()))))
                     .switchIfEmpty(Mono.fromSupplier(() -> see(GroupStore.ABSENT, GroupRecord.getDefaultInstance())))
                     .doOnNext(seen -> health.readSucceeded())
                     .doOnError(error -> failed(error, false));

@@ -53,9 +53,7 @@ record TieWrite(StoreAccess store, GroupOrigin group, String id) {
         if (!seen.mayBeRenewedBy(group, request.term(), id)) {
             return refused("the record in the store names another leader");
         }
-        return store.record()
-                .replace(seen, alone(seen.record(), request))
-                .flatMap(written -> withinWindow(request));
+        return store.record().replace(seen, alone(seen.record(), request)).flatMap(written -> withinWindow(request));
     }
 
     private <T> Mono<T> withinWindow(T value) {

@@ -192,7 +192,8 @@ public final class TieBreaker {
     private void refused(RawNode core, Throwable error) {
         String reason = error instanceof TieRefusedException
                 ? String.valueOf(error.getMessage())
-                : "its call to the store has failed: " + Objects.requireNonNullElse(error.getMessage(), error.toString());
+                : "its call to the store has failed: "
+                        + Objects.requireNonNullElse(error.getMessage(), error.toString());
         if (isOtherVoterMissing(core) && !reason.equals(refusal)) {
             refusal = reason;
             LOG.warn(

@@ -80,7 +80,8 @@ public final class PeerWatch {
                 node.config().electionTimeout().multipliedBy(2).dividedBy(3));
         this.otherGroups = new OtherGroups(settings.id(), node.threads().nanoTime());
         this.departure = new Departure(node, members, refusals, otherGroups);
-        this.histories = new TwoHistories(settings, node.lease().breaksTies(), node.threads().nanoTime());
+        this.histories = new TwoHistories(
+                settings, node.lease().breaksTies(), node.threads().nanoTime());
         this.lostMajority = new LostMajority(settings);
         this.withoutLeader = new WithoutLeader(node.config().electionTimeout());
         this.goneMembers = new GoneMembers(members);

@@ -135,7 +135,9 @@ final class BugReport {
                                 BugResult.SCRIPTS,
                                 BugResult.REPLICAS,
                                 BugResult.DISK,
-                                BugResult.DEPLOYMENT),
+                                BugResult.DEPLOYMENT,
+                                BugResult.STORE,
+                                BugResult.FAILOVER),
                         Trials.all().stream().map(Trials::toString))
                 .toList();
         text.append("\n| | the bug | ").append(String.join(" | ", suites)).append(" |\n|---|---|");

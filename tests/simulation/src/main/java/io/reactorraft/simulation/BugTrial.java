@@ -55,7 +55,8 @@ final class BugTrial {
         List<Finding> findings = new ArrayList<>();
         try (BrokenCore core = new BrokenCore(CoreCompiler.compile(sources), materials.testClasses);
                 Patience patience = new Patience()) {
-            if (sources.hasBrokenRuntime() || List.of(BugResult.DISK, BugResult.FAILOVER).contains(simulationOf(id))) {
+            if (sources.hasBrokenRuntime()
+                    || List.of(BugResult.DISK, BugResult.FAILOVER).contains(simulationOf(id))) {
                 runtime(simulationOf(id), effort.most, core, patience, findings);
                 requireCheck(findings.get(0));
             } else {
@@ -110,7 +111,8 @@ final class BugTrial {
             scripts(sources, patience, findings);
             List<String> layers = Trials.all().stream().map(Trials::toString).toList();
             simulation(seedsOfControl(layers, bugs), core, patience, findings);
-            for (String suite : List.of(BugResult.REPLICAS, BugResult.DISK, BugResult.DEPLOYMENT, BugResult.STORE, BugResult.FAILOVER)) {
+            for (String suite : List.of(
+                    BugResult.REPLICAS, BugResult.DISK, BugResult.DEPLOYMENT, BugResult.STORE, BugResult.FAILOVER)) {
                 runtime(suite, seedsOfControl(List.of(suite), bugs), core, patience, findings);
             }
         }

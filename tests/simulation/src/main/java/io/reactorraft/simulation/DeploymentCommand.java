@@ -94,8 +94,8 @@ final class DeploymentCommand implements Callable<Integer> {
         if (violation != null) {
             violations++;
             out.println("seed " + seed + ": " + violation);
-            out.println("  replay: " + SimulationMain.REPLAY + "deployment" + (failsOver ? " --failover" : hasStore ? " --store" : "")
-                    + " --tell --seeds " + seed);
+            out.println("  replay: " + SimulationMain.REPLAY + "deployment"
+                    + (failsOver ? " --failover" : hasStore ? " --store" : "") + " --tell --seeds " + seed);
         }
     }
 }

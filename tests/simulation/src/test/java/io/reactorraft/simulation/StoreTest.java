@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group that meets in a store keeps its promises. The seeded bugs D01 to D97 test these checks. */
+/** A group that meets in a store keeps its promises. The seeded bugs D01 to D97, and those of the letter M, test these checks. */
 @Tag("campaign")
 class StoreTest {
 
@@ -24,6 +24,16 @@ class StoreTest {
         int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(300, StoreRun.seedsOfOneRound());
 
         assertThat(run("deployment", "--store", "--seeds", "1.." + seeds))
+                .as("%s", out)
+                .isZero();
+        assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");
+    }
+
+    @Test
+    void nothingIsViolatedIfTheStoreFailsOverToAStandbyThatLags() {
+        int seeds = Campaigns.areFull() ? 3_000 : Campaigns.share(300, 96);
+
+        assertThat(run("deployment", "--failover", "--seeds", "1.." + seeds))
                 .as("%s", out)
                 .isZero();
         assertThat(out.toString()).containsPattern("seeds " + seeds + ", events \\d+, violations 0");

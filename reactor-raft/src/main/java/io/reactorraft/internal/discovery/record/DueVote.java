@@ -1,11 +1,11 @@
 package io.reactorraft.internal.discovery.record;
 
-import io.reactorraft.replicated.Roster;
 import io.reactorraft.internal.discovery.Instance;
 import io.reactorraft.internal.groupstore.StoreAccess;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Member.Stage;
+import io.reactorraft.replicated.Roster;
 import java.time.Duration;
 import java.util.List;
 import reactor.core.publisher.Mono;

@@ -97,7 +97,9 @@ public final class RecordWatch {
 
     /** A leader that the record refuses does not count. If it is the only voter, nothing would ever depose it. */
     private boolean hasLeader() {
-        return lease.isElected() ? !lease.isRefused() : member.status().leadership().leaderId() != null;
+        return lease.isElected()
+                ? !lease.isRefused()
+                : member.status().leadership().leaderId() != null;
     }
 
     /** Returns whether this member follows a leader that renews on time, or leads and sees the record by renewing. */

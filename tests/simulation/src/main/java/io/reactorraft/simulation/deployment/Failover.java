@@ -43,8 +43,8 @@ final class Failover {
         List<Instance> all = stage.running();
         List<Instance> far = stage.some(all, all.size() == 1 ? world.between(0, 1) : world.between(1, all.size() - 1L));
         stopReplication();
-        store.fail(world.oneOf(
-                List.of(SimulatedStore.Fault.NONE, SimulatedStore.Fault.NONE, SimulatedStore.Fault.BUSY)));
+        store.fail(
+                world.oneOf(List.of(SimulatedStore.Fault.NONE, SimulatedStore.Fault.NONE, SimulatedStore.Fault.BUSY)));
         world.longestTravel(stage.nanosUpTo(300));
         passBusily(world.percent(70) ? 0 : world.between(0, 3_000));
         int lateness = (int) world.between(0, 3);

@@ -102,7 +102,8 @@ final class FailoverChecks {
         } else if (!longest.includes(state) && mayFork) {
             hasForked = true;
         } else if (!longest.includes(state)) {
-            scene.world.violation("positions repeat: " + instance.name() + " has " + state + ", and another " + longest);
+            scene.world.violation(
+                    "positions repeat: " + instance.name() + " has " + state + ", and another " + longest);
         }
         if (instance.leads()) {
             long term = instance.node().status().leadership().term();
@@ -125,7 +126,10 @@ final class FailoverChecks {
             stage.count(Reached.GROUP_FORKED);
         }
         pass(ONE_LEADER_MILLIS);
-        stage.expect("at most one instance leads", 0, () -> stage.running().stream().filter(Instance::leads).count() <= 1);
+        stage.expect(
+                "at most one instance leads",
+                0,
+                () -> stage.running().stream().filter(Instance::leads).count() <= 1);
     }
 
     /** The group is whole again. Acknowledged writes may be gone, but an instance that has lived to see that must raise an alarm. */

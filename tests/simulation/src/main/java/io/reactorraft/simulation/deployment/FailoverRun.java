@@ -58,11 +58,13 @@ public final class FailoverRun {
             boolean[] isAcknowledged = {false};
             scene.world.longestTravel(Stage.nanos(100));
             leader.process()
-                    .after(0, () -> leader.client()
-                            .write()
-                            .doOnNext(applied -> isAcknowledged[0] = true)
-                            .onErrorComplete()
-                            .subscribe());
+                    .after(
+                            0,
+                            () -> leader.client()
+                                    .write()
+                                    .doOnNext(applied -> isAcknowledged[0] = true)
+                                    .onErrorComplete()
+                                    .subscribe());
             scene.stage.awaitMoment(1_000, () -> isAcknowledged[0]);
             scene.faults.moveTo(follower, 1, false);
             scene.lose(List.of(leader));
@@ -87,7 +89,8 @@ public final class FailoverRun {
             scene.stage.expect(
                     "the survivor continues alone",
                     12_000,
-                    () -> leader.leads() && leader.node().membership().members().stream().anyMatch(Member::learner));
+                    () -> leader.leads()
+                            && leader.node().membership().members().stream().anyMatch(Member::learner));
             scene.stage.count(Reached.CRASH_BESIDE_A_SLOW_STORE);
         });
     }

@@ -26,7 +26,6 @@ record FailoverModel(Flaw flaw, int failoverTicks) {
 
     private static final int LAST_TERM = 2;
     private static final int BOTH = -1;
-    private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     /** A change of one rule. */
     enum Flaw {
@@ -127,13 +126,6 @@ record FailoverModel(Flaw flaw, int failoverTicks) {
             return new State(voters, next);
         }
 
-        /** The generated code would give many states the same hash, and the search would take ten times as long. */
-        @Override
-        public int hashCode() {
-            return Long.hashCode(
-                    ((voters.get(0).hashCode() * GOLDEN + voters.get(1).hashCode()) * GOLDEN + store.hashCode()) * GOLDEN);
-        }
-
         boolean isAlone(int self) {
             return voters.get(self).role == Role.ALONE;
         }
@@ -158,7 +150,9 @@ record FailoverModel(Flaw flaw, int failoverTicks) {
         Store store = now.store;
         int waits = store.ticksUntilPromotion;
         next.add(new State(
-                now.voters.stream().map(voter -> voter.older(flaw == Flaw.CONTACT_COUNTS_FROM_THE_ANSWER)).toList(),
+                now.voters.stream()
+                        .map(voter -> voter.older(flaw == Flaw.CONTACT_COUNTS_FROM_THE_ANSWER))
+                        .toList(),
                 new Store(store.row, store.standby, waits > 0 ? waits - 1 : waits, store.hasTwoWritersInATerm)));
         if (store.standby != null) {
             next.add(now.with(new Store(store.row, store.row, -1, false)));
@@ -241,12 +235,12 @@ record FailoverModel(Flaw flaw, int failoverTicks) {
         }
         Row row = new Row(voter.term, self, call.breaksTie || voter.role == Role.ALONE ? self : store.row.whole);
         boolean isSecond = store.hasTwoWritersInATerm || (store.row.term == row.term && store.row.leader != self);
-        return now.with(self, voter.withCall(call.in(Phase.WRITTEN)))
-                .with(new Store(row, store.standby, -1, isSecond));
+        return now.with(self, voter.withCall(call.in(Phase.WRITTEN))).with(new Store(row, store.standby, -1, isSecond));
     }
 
     private Voter answered(Voter voter, Trip call) {
-        Voter next = voter.withCall(null).aged(isOpen(voter) || flaw == Flaw.WRITE_REOPENS_THE_WINDOW ? call.age : WINDOW);
+        Voter next =
+                voter.withCall(null).aged(isOpen(voter) || flaw == Flaw.WRITE_REOPENS_THE_WINDOW ? call.age : WINDOW);
         boolean wins = call.breaksTie
                 && voter.role != Role.FOLLOWER
                 && (isOpen(next) || flaw == Flaw.WINDOW_IS_CHECKED_ONLY_BEFORE_THE_WRITE);

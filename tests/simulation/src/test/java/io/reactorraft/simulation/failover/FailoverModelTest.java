@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.simulation.failover.FailoverModel.Flaw;
 import io.reactorraft.simulation.failover.FailoverModel.State;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules for a failover of the store are enough, and each of them is needed. */
+@Tag("campaign")
 class FailoverModelTest {
 
     @Test
