@@ -146,8 +146,8 @@ final class Attendance {
         return unheard == null ? awaited : Math.min(awaited, unheard.toNanos());
     }
 
-    /** This leader has broken the tie, and has taken this member's vote. */
-    void lostTie(String id) {
+    /** This leader takes the vote of the other of two voters. */
+    void lostVote(String id) {
         probation.lostVote(id, nowNanos);
     }
 

@@ -3,11 +3,11 @@ package io.reactorraft.internal.members;
 import java.time.Duration;
 
 /**
- * Delays the vote of a member that has lost its vote in a tie-break again and again. Each loss stops the writes for half
+ * Delays the vote of the second of two members, if that member has lost its vote again and again. Each loss stops the writes for half
  * an election timeout, so a member that stalls every second would otherwise hold the group up all the time. The first loss
  * delays nothing, because a crash of the only voter ends the group.
  *
- * <p>Only the other of two voters can lose its vote in this way, so one member is remembered. Not thread-safe.
+ * <p>A leader has only one such member at a time, so one member is remembered. Not thread-safe.
  */
 final class Probation {
 

@@ -139,13 +139,9 @@ final class VoterReconciler implements MemberChanges {
     private boolean takeStep(RawNode core, Roster roster, List<Candidate> members, long nowNanos) {
         if (core.tieBreak().isAlone()) {
             // The other voter keeps its session as a learner, and gets its vote back once it has acknowledged this
-            // change and is not on probation.
+            // change.
             String other = core.tieBreak().otherVoter();
-            boolean isTaken = propose(core, List.of(ConfStates.single(ConfChangeType.ADD_LEARNER, other)), List.of());
-            if (isTaken) {
-                attendance.lostTie(other);
-            }
-            return isTaken;
+            return propose(core, List.of(ConfStates.single(ConfChangeType.ADD_LEARNER, other)), List.of());
         }
         // Stages come first, or votes would go to members that leave.
         boolean hasNewStages = roster.all().stream().anyMatch(member -> requests.stageOf(member) != member.getStage());
@@ -262,6 +258,10 @@ final class VoterReconciler implements MemberChanges {
         boolean isTaken = core.objectionTo(change) == null && core.proposeConfChange(change) == StepOutcome.TAKEN;
         if (isTaken) {
             changeIndex = core.lastIndex();
+            String other = core.tieBreak().otherVoter();
+            if (changes.contains(ConfStates.single(ConfChangeType.ADD_LEARNER, other))) {
+                attendance.lostVote(other);
+            }
         }
         return isTaken;
     }
