@@ -39,10 +39,27 @@ final class FailoverChecks {
     private boolean mayFork;
     private boolean hasForked;
 
+    /** Whether an instance has broken a tie although it had seen that the store lost writes. */
+    private boolean wasWarned;
+
+    private GroupRecord latest = GroupRecord.getDefaultInstance();
+
     FailoverChecks(StoreScene scene) {
         this.scene = scene;
         this.stage = scene.stage;
         scene.checks.holders().watch(this::granted);
+        scene.store.watch(this::written);
+    }
+
+    /** Only the write that breaks a tie changes the record's names without renewing the lease. */
+    private void written(SimulatedStore.Write write) {
+        GroupRecord before = latest;
+        latest = scene.records.latest();
+        wasWarned |= latest.getRenewals() == before.getRenewals()
+                && latest.getWhole().getIdsCount() == 1
+                && before.getWhole().getIdsCount() == 2
+                && stage.running().stream()
+                        .anyMatch(each -> each.process().equals(write.by()) && each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK));
     }
 
     private void granted(Instance instance, Grant grant) {
@@ -72,6 +89,7 @@ final class FailoverChecks {
         } else if (kept.getWhole().getIdsCount() > lost.getWhole().getIdsCount()) {
             stage.count(Reached.TIE_LOST_IN_A_FAILOVER);
         }
+        latest = kept;
         beforeTheLoss = stage.running();
         overlapEndsNanos = scene.world.now() + Stage.nanos(OVERLAP_MILLIS);
         if (isWithinTheWindow) {
@@ -124,6 +142,7 @@ final class FailoverChecks {
     void expectOneLeader() {
         if (hasForked) {
             stage.count(Reached.GROUP_FORKED);
+            stage.expect("a voter that has seen the loss does not continue alone", 0, () -> !wasWarned);
         }
         pass(ONE_LEADER_MILLIS);
         stage.expect(
@@ -132,7 +151,7 @@ final class FailoverChecks {
                 () -> stage.running().stream().filter(Instance::leads).count() <= 1);
     }
 
-    /** The group is whole again. Acknowledged writes may be gone, but an instance that has lived to see that must raise an alarm. */
+    /** The group is whole again. Acknowledged writes may be gone, but an instance that has lived to see that must raise an alarm, and save them. */
     void expectOneHistory() {
         List<Instance> all = stage.running();
         stage.expect(
@@ -142,11 +161,16 @@ final class FailoverChecks {
         Line state = all.get(0).ledger().state();
         if (state != null && !scene.checks.writes().areAllIn(state)) {
             stage.count(Reached.WRITES_LOST_IN_A_FAILOVER);
-            stage.expect(
-                    "an alarm tells that the store has lost writes",
-                    0,
-                    () -> !all.containsAll(beforeTheLoss)
-                            || all.stream().anyMatch(each -> each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK)));
+            if (all.containsAll(beforeTheLoss)) {
+                stage.expect(
+                        "an alarm tells that the store has lost writes",
+                        0,
+                        () -> all.stream().anyMatch(each -> each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK)));
+                stage.expect(
+                        "the lost writes are saved in a file",
+                        0,
+                        () -> all.stream().anyMatch(each -> !each.status().savedStates().isEmpty()));
+            }
         }
     }
 }
