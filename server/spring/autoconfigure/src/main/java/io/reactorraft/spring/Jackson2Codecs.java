@@ -1,10 +1,13 @@
 package io.reactorraft.spring;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.PropertyNamingStrategy;
 import io.reactorraft.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -33,12 +36,12 @@ import org.springframework.util.function.SingletonSupplier;
 public final class Jackson2Codecs implements JsonCodecs {
     private final ObjectMapper mapper;
 
-    /** Read what was written with other names for the same properties. */
+    /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
     private final Supplier<List<ObjectMapper>> others;
 
     /** Codecs as the starter has them. No setting of the application changes what they write and read. */
     public Jackson2Codecs() {
-        this(Jackson2Format.mapper(null), SingletonSupplier.of(Jackson2Format::forEachNaming));
+        this(Jackson2Format.mapper(null), SingletonSupplier.of(() -> Jackson2Format.fallbacks(null)));
     }
 
     /** Codecs with this mapper, whose settings must not change while a log or a snapshot holds what it wrote. */
@@ -56,9 +59,9 @@ public final class Jackson2Codecs implements JsonCodecs {
      * others, and would pass over them in silence. These codecs read all names.
      */
     public static Jackson2Codecs withNamesOf(ObjectMapper application) {
+        PropertyNamingStrategy names = application.getPropertyNamingStrategy();
         return new Jackson2Codecs(
-                Jackson2Format.mapper(application.getPropertyNamingStrategy()),
-                SingletonSupplier.of(Jackson2Format::forEachNaming));
+                Jackson2Format.mapper(names), SingletonSupplier.of(() -> Jackson2Format.fallbacks(names)));
     }
 
     @Override
@@ -73,7 +76,13 @@ public final class Jackson2Codecs implements JsonCodecs {
 
     private <T> Codec<T> codec(Type type) {
         JavaType resolved = mapper.constructType(type);
-        return new Json<>(resolved, mapper.writerFor(resolved), mapper.readerFor(resolved), mapper.reader(), others);
+        return new Json<>(
+                resolved,
+                mapper.writerFor(resolved),
+                mapper.readerFor(resolved),
+                mapper.reader(),
+                others,
+                new DefaultReadLimits(resolved.toCanonical()));
     }
 
     private record Json<T>(
@@ -81,18 +90,25 @@ public final class Jackson2Codecs implements JsonCodecs {
             ObjectWriter writer,
             ObjectReader reader,
             ObjectReader plain,
-            Supplier<List<ObjectMapper>> others)
+            Supplier<List<ObjectMapper>> others,
+            DefaultReadLimits limits)
             implements Codec<T> {
 
         @Override
         public ByteBuffer encode(T value) {
-            return ByteBuffer.wrap(write(value));
+            byte[] json = write(value);
+            IOException refusal = exceededLimit(json);
+            if (refusal != null) {
+                readWithOthers(json, refusal);
+                limits.exceeded(refusal);
+            }
+            return ByteBuffer.wrap(json);
         }
 
         @Override
         public ByteBuffer encodeCommand(T command) {
             byte[] json = write(command);
-            byte[] again = write(read(json));
+            byte[] again = write(readCommand(json));
             if (!Arrays.equals(json, again)) {
                 StoredJson.requireAll(type.toCanonical(), tree(json), tree(again));
             }
@@ -118,22 +134,76 @@ public final class Jackson2Codecs implements JsonCodecs {
             try {
                 return reader.readValue(json);
             } catch (IOException unreadable) {
-                for (ObjectMapper other : others.get()) {
-                    try {
-                        return other.readerFor(type).readValue(json);
-                    } catch (IOException neither) {
-                        unreadable.addSuppressed(neither);
+                return readWithOthers(json, unreadable);
+            }
+        }
+
+        /** Members of earlier releases would halt at a command beyond the limits. */
+        private T readCommand(byte[] json) {
+            try {
+                return reader.readValue(json);
+            } catch (IOException unreadable) {
+                if (isLimit(unreadable)) {
+                    throw refusal(unreadable);
+                }
+                return readWithOthers(json, unreadable);
+            }
+        }
+
+        private T readWithOthers(byte[] json, IOException unreadable) {
+            for (ObjectMapper other : others.get()) {
+                try {
+                    return other.readerFor(type).readValue(json);
+                } catch (IOException neither) {
+                    unreadable.addSuppressed(neither);
+                }
+            }
+            throw refusal(unreadable);
+        }
+
+        /** Returns the error with which a limit of the mapper refuses this JSON, or null. */
+        private @Nullable IOException exceededLimit(byte[] json) {
+            try {
+                if (mayExceedLimit(json)) {
+                    reader.readValue(json);
+                }
+                return null;
+            } catch (IOException | StackOverflowError unreadable) {
+                if (DefaultReadLimits.isCausedBy(unreadable, StackOverflowError.class)) {
+                    throw new IllegalArgumentException("cannot be read as JSON: it is nested too deeply", unreadable);
+                }
+                return unreadable instanceof IOException refusal && isLimit(refusal) ? refusal : null;
+            }
+        }
+
+        /** A scan is cheaper than building the value, but cannot decide: binary data is exempt from the limit of strings. */
+        private boolean mayExceedLimit(byte[] json) {
+            try (JsonParser tokens = plain.createParser(json)) {
+                while (tokens.nextToken() != null) {
+                    tokens.streamReadConstraints().validateStringLength(tokens.getTextLength());
+                    if (tokens.getParsingContext().getNestingDepth() > DefaultReadLimits.SAFE_DEPTH) {
+                        return true;
                     }
                 }
-                throw new IllegalArgumentException("cannot be read as JSON: " + unreadable.getMessage(), unreadable);
+                return false;
+            } catch (IOException refused) {
+                return true;
             }
+        }
+
+        private static boolean isLimit(IOException error) {
+            return DefaultReadLimits.isCausedBy(error, StreamConstraintsException.class);
+        }
+
+        private static IllegalArgumentException refusal(IOException unreadable) {
+            return new IllegalArgumentException("cannot be read as JSON: " + unreadable.getMessage(), unreadable);
         }
 
         private @Nullable Object tree(byte[] json) {
             try {
                 return plain.forType(Object.class).readValue(json);
             } catch (IOException unreadable) {
-                throw new IllegalArgumentException("cannot be read as JSON: " + unreadable.getMessage(), unreadable);
+                throw refusal(unreadable);
             }
         }
     }

@@ -1,7 +1,9 @@
 package io.reactorraft.spring;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -18,9 +20,11 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Configures Jackson 2 for the JSON format of values in the log. {@link Jackson3Format} writes the same bytes, and
@@ -29,9 +33,13 @@ import org.jspecify.annotations.Nullable;
 final class Jackson2Format {
     private Jackson2Format() {}
 
-    /** One mapper for each way in which Jackson can name properties. */
-    static List<ObjectMapper> forEachNaming() {
+    /**
+     * Mappers for what the usual one cannot read. They read values of any length. The first has these names, and the others have each way
+     * in which Jackson can name properties.
+     */
+    static List<ObjectMapper> fallbacks(@Nullable PropertyNamingStrategy names) {
         return Stream.of(
+                        names,
                         PropertyNamingStrategies.LOWER_CAMEL_CASE,
                         PropertyNamingStrategies.SNAKE_CASE,
                         PropertyNamingStrategies.UPPER_SNAKE_CASE,
@@ -39,13 +47,33 @@ final class Jackson2Format {
                         PropertyNamingStrategies.LOWER_CASE,
                         PropertyNamingStrategies.KEBAB_CASE,
                         PropertyNamingStrategies.LOWER_DOT_CASE)
-                .map(Jackson2Format::mapper)
+                .map(each -> mapper(withoutLengthLimits(), each))
                 .toList();
     }
 
     /** Names are null for those that the class has. */
     static ObjectMapper mapper(@Nullable PropertyNamingStrategy names) {
-        return Jackson2FieldNames.applyTo(JsonMapper.builder())
+        return mapper(JsonMapper.builder(), names);
+    }
+
+    private static JsonMapper.Builder withoutLengthLimits() {
+        StreamReadConstraints.Builder limits = StreamReadConstraints.builder()
+                .maxStringLength(Integer.MAX_VALUE)
+                .maxNumberLength(Integer.MAX_VALUE)
+                .maxNestingDepth(DefaultReadLimits.MAX_DEPTH);
+        // Jackson 2.15 has no limit for names, and lacks the method.
+        Method maxNameLength = ReflectionUtils.findMethod(limits.getClass(), "maxNameLength", int.class);
+        if (maxNameLength != null) {
+            ReflectionUtils.invokeMethod(maxNameLength, limits, Integer.MAX_VALUE);
+        }
+        return JsonMapper.builder(JsonFactory.builder()
+                .streamReadConstraints(limits.build())
+                .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+                .build());
+    }
+
+    private static ObjectMapper mapper(JsonMapper.Builder builder, @Nullable PropertyNamingStrategy names) {
+        return Jackson2FieldNames.applyTo(builder)
                 .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
                 .disable(MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
                 .enable(MapperFeature.USE_STD_BEAN_NAMING)

@@ -10,9 +10,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.PropertyNamingStrategy;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -32,12 +35,12 @@ import tools.jackson.databind.json.JsonMapper;
 public final class Jackson3Codecs implements JsonCodecs {
     private final JsonMapper mapper;
 
-    /** Read what was written with other names for the same properties. */
+    /** Read what exceeds Jackson's default limits, or was written with other names for the same properties. */
     private final Supplier<List<JsonMapper>> others;
 
     /** Codecs as the starter has them. No setting of the application changes what they write and read. */
     public Jackson3Codecs() {
-        this(Jackson3Format.mapper(null), SingletonSupplier.of(Jackson3Format::forEachNaming));
+        this(Jackson3Format.mapper(null), SingletonSupplier.of(() -> Jackson3Format.fallbacks(null)));
     }
 
     /** Codecs with this mapper, whose settings must not change while a log or a snapshot holds what it wrote. */
@@ -55,9 +58,9 @@ public final class Jackson3Codecs implements JsonCodecs {
      * others, and would pass over them in silence. These codecs read all names.
      */
     public static Jackson3Codecs withNamesOf(JsonMapper application) {
+        PropertyNamingStrategy names = application.serializationConfig().getPropertyNamingStrategy();
         return new Jackson3Codecs(
-                Jackson3Format.mapper(application.serializationConfig().getPropertyNamingStrategy()),
-                SingletonSupplier.of(Jackson3Format::forEachNaming));
+                Jackson3Format.mapper(names), SingletonSupplier.of(() -> Jackson3Format.fallbacks(names)));
     }
 
     @Override
@@ -72,7 +75,13 @@ public final class Jackson3Codecs implements JsonCodecs {
 
     private <T> Codec<T> codec(Type type) {
         JavaType resolved = mapper.constructType(type);
-        return new Json<>(resolved, mapper.writerFor(resolved), mapper.readerFor(resolved), mapper.reader(), others);
+        return new Json<>(
+                resolved,
+                mapper.writerFor(resolved),
+                mapper.readerFor(resolved),
+                mapper.reader(),
+                others,
+                new DefaultReadLimits(resolved.toCanonical()));
     }
 
     private record Json<T>(
@@ -80,18 +89,25 @@ public final class Jackson3Codecs implements JsonCodecs {
             ObjectWriter writer,
             ObjectReader reader,
             ObjectReader plain,
-            Supplier<List<JsonMapper>> others)
+            Supplier<List<JsonMapper>> others,
+            DefaultReadLimits limits)
             implements Codec<T> {
 
         @Override
         public ByteBuffer encode(T value) {
-            return ByteBuffer.wrap(write(value));
+            byte[] json = write(value);
+            JacksonException refusal = exceededLimit(json);
+            if (refusal != null) {
+                readWithOthers(json, refusal);
+                limits.exceeded(refusal);
+            }
+            return ByteBuffer.wrap(json);
         }
 
         @Override
         public ByteBuffer encodeCommand(T command) {
             byte[] json = write(command);
-            byte[] again = write(read(json));
+            byte[] again = write(readCommand(json));
             if (!Arrays.equals(json, again)) {
                 StoredJson.requireAll(type.toCanonical(), tree(json), tree(again));
             }
@@ -117,22 +133,76 @@ public final class Jackson3Codecs implements JsonCodecs {
             try {
                 return reader.readValue(json);
             } catch (JacksonException unreadable) {
-                for (JsonMapper other : others.get()) {
-                    try {
-                        return other.readerFor(type).readValue(json);
-                    } catch (JacksonException neither) {
-                        unreadable.addSuppressed(neither);
+                return readWithOthers(json, unreadable);
+            }
+        }
+
+        /** Members of earlier releases would halt at a command beyond the limits. */
+        private T readCommand(byte[] json) {
+            try {
+                return reader.readValue(json);
+            } catch (JacksonException unreadable) {
+                if (isLimit(unreadable)) {
+                    throw refusal(unreadable);
+                }
+                return readWithOthers(json, unreadable);
+            }
+        }
+
+        private T readWithOthers(byte[] json, JacksonException unreadable) {
+            for (JsonMapper other : others.get()) {
+                try {
+                    return other.readerFor(type).readValue(json);
+                } catch (JacksonException neither) {
+                    unreadable.addSuppressed(neither);
+                }
+            }
+            throw refusal(unreadable);
+        }
+
+        /** Returns the error with which a limit of the mapper refuses this JSON, or null. */
+        private @Nullable JacksonException exceededLimit(byte[] json) {
+            try {
+                if (mayExceedLimit(json)) {
+                    reader.readValue(json);
+                }
+                return null;
+            } catch (JacksonException | StackOverflowError unreadable) {
+                if (DefaultReadLimits.isCausedBy(unreadable, StackOverflowError.class)) {
+                    throw new IllegalArgumentException("cannot be read as JSON: it is nested too deeply", unreadable);
+                }
+                return unreadable instanceof JacksonException refusal && isLimit(refusal) ? refusal : null;
+            }
+        }
+
+        /** A scan is cheaper than building the value, but cannot decide: binary data is exempt from the limit of strings. */
+        private boolean mayExceedLimit(byte[] json) {
+            try (JsonParser tokens = plain.createParser(json)) {
+                while (tokens.nextToken() != null) {
+                    tokens.streamReadConstraints().validateStringLength(tokens.getStringLength());
+                    if (tokens.streamReadContext().getNestingDepth() > DefaultReadLimits.SAFE_DEPTH) {
+                        return true;
                     }
                 }
-                throw new IllegalArgumentException("cannot be read as JSON: " + unreadable.getMessage(), unreadable);
+                return false;
+            } catch (JacksonException refused) {
+                return true;
             }
+        }
+
+        private static boolean isLimit(JacksonException error) {
+            return DefaultReadLimits.isCausedBy(error, StreamConstraintsException.class);
+        }
+
+        private static IllegalArgumentException refusal(JacksonException unreadable) {
+            return new IllegalArgumentException("cannot be read as JSON: " + unreadable.getMessage(), unreadable);
         }
 
         private @Nullable Object tree(byte[] json) {
             try {
                 return plain.forType(Object.class).readValue(json);
             } catch (JacksonException unreadable) {
-                throw new IllegalArgumentException("cannot be read as JSON: " + unreadable.getMessage(), unreadable);
+                throw refusal(unreadable);
             }
         }
     }

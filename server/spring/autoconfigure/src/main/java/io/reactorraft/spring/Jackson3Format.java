@@ -9,6 +9,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
@@ -39,9 +41,13 @@ final class Jackson3Format {
 
     private Jackson3Format() {}
 
-    /** One mapper for each way in which Jackson can name properties. */
-    static List<JsonMapper> forEachNaming() {
+    /**
+     * Mappers for what the usual one cannot read. They read values of any length. The first has these names, and the others have each way
+     * in which Jackson can name properties.
+     */
+    static List<JsonMapper> fallbacks(@Nullable PropertyNamingStrategy names) {
         return Stream.of(
+                        names,
                         PropertyNamingStrategies.LOWER_CAMEL_CASE,
                         PropertyNamingStrategies.SNAKE_CASE,
                         PropertyNamingStrategies.UPPER_SNAKE_CASE,
@@ -49,13 +55,31 @@ final class Jackson3Format {
                         PropertyNamingStrategies.LOWER_CASE,
                         PropertyNamingStrategies.KEBAB_CASE,
                         PropertyNamingStrategies.LOWER_DOT_CASE)
-                .map(Jackson3Format::mapper)
+                .map(each -> mapper(withoutLengthLimits(), each))
                 .toList();
     }
 
     /** Names are null for those that the class has. */
     static JsonMapper mapper(@Nullable PropertyNamingStrategy names) {
-        return Jackson3Dates.applyTo(JsonMapper.builderWithJackson2Defaults())
+        return mapper(JsonMapper.builderWithJackson2Defaults(), names);
+    }
+
+    private static JsonMapper.Builder withoutLengthLimits() {
+        StreamReadConstraints limits = StreamReadConstraints.builder()
+                .maxStringLength(Integer.MAX_VALUE)
+                .maxNumberLength(Integer.MAX_VALUE)
+                .maxNameLength(Integer.MAX_VALUE)
+                .maxNestingDepth(DefaultReadLimits.MAX_DEPTH)
+                .build();
+        return JsonMapper.builder(JsonFactory.builderWithJackson2Defaults()
+                        .streamReadConstraints(limits)
+                        .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+                        .build())
+                .configureForJackson2();
+    }
+
+    private static JsonMapper mapper(JsonMapper.Builder builder, @Nullable PropertyNamingStrategy names) {
+        return Jackson3Dates.applyTo(builder)
                 .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
                 .disable(MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
                 .enable(MapperFeature.DETECT_PARAMETER_NAMES)
