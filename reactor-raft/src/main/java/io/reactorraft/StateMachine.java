@@ -76,7 +76,7 @@ public interface StateMachine<C, R> {
      * goes on. It is also called at a start without a snapshot, before any other call changes the state.
      *
      * <p>Buffers of 16 to 256 KiB are best. Each is copied as it arrives, and a copy that takes half a region of G1 or more
-     * makes the collector start over and over. The snapshot fails if a buffer has more than 16 MiB.
+     * makes the collector start over and over. The snapshot fails if a buffer has more than 16 MiB, or 64 MiB with a {@link Discovery}.
      */
     Flux<ByteBuffer> snapshot();
 

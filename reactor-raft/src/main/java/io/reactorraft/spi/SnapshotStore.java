@@ -28,6 +28,12 @@ import reactor.core.publisher.Mono;
 public interface SnapshotStore {
 
     /**
+     * The largest buffer that a node saves or sends. A store may refuse buffers above 16 MiB, as releases up to 0.6 do, but then it cannot
+     * begin a group with every saved state or backup.
+     */
+    int MAX_BUFFER_BYTES = 64 << 20;
+
+    /**
      * Opens the store and removes what no mark names. Idempotent for one directory.
      *
      * @param owner as the log in the same directory answered
@@ -49,7 +55,7 @@ public interface SnapshotStore {
      *
      * @param metadata group, index, term and all that replicas hold equal; where it names size and checksum, as that of a
      *     snapshot received from another member does, what was written must agree with them
-     * @param content its buffers are read while they are being handed over and not kept, at most 16 MiB each. It may block. A store that
+     * @param content its buffers are read while they are being handed over and not kept, at most {@link #MAX_BUFFER_BYTES} each. It may block. A store that
      *     refuses the snapshot subscribes to the content and cancels, so that the state machine releases what it has captured
      * @return the metadata with size, checksum and id filled in
      */

@@ -1,14 +1,27 @@
 package io.reactorraft.wal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.google.protobuf.ByteString;
+import io.reactorraft.proto.GroupState;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.testkit.SnapshotStoreContract;
 import io.reactorraft.wal.internal.snapshots.SnapshotName;
 import io.reactorraft.wal.internal.snapshots.SnapshotShelf;
+import io.reactorraft.wal.internal.snapshots.SnapshotWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class FileSnapshotStoreTest extends SnapshotStoreContract {
 
@@ -26,6 +39,33 @@ class FileSnapshotStoreTest extends SnapshotStoreContract {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Test
+    void theLargestBufferIsReadAfterARestart() {
+        List<ByteString> content = List.of(ByteString.copyFrom(new byte[SnapshotStore.MAX_BUFFER_BYTES]));
+        SnapshotStore store = open();
+        ListAppender<ILoggingEvent> said = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(SnapshotWriter.class);
+        logger.setLevel(Level.WARN);
+        said.start();
+        logger.addAppender(said);
+        SnapshotMetadata saved = save(store, snapshot(5), content);
+        logger.detachAppender(said);
+        log().mark(GROUP, saved).block(SOON);
+
+        assertThat(load(reopen(), saved).equals(content)).isTrue();
+        assertThat(said.list)
+                .anyMatch(line -> line.getFormattedMessage().contains("Releases up to 0.6 can neither read"));
+    }
+
+    @Test
+    void metadataThatCouldNotBeReadIsNotWritten() {
+        SnapshotMetadata large = snapshot(5).toBuilder()
+                .setGroup(GroupState.newBuilder().addDataIds(ByteString.copyFrom(new byte[64 << 20])))
+                .build();
+
+        assertThatThrownBy(() -> save(open(), large, List.of())).hasMessageContainingAll("metadata", "limit");
     }
 
     static Path file(Path directory, SnapshotMetadata snapshot) {

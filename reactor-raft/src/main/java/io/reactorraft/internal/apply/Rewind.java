@@ -73,7 +73,8 @@ final class Rewind {
 
     private Mono<SnapshotMetadata> save() {
         try {
-            ReplicatedState.Captured captured = state.capture(node.groupId());
+            ReplicatedState.Captured captured =
+                    state.capture(node.groupId()).limited(node.settings().isSelfManaged());
             return node.services()
                     .snapshots()
                     .save(captured.metadata(), captured.content())

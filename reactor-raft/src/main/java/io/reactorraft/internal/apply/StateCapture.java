@@ -48,7 +48,7 @@ public final class StateCapture {
             state.effects()
                     .forgetBefore(node.services().log().view(node.groupId()).firstIndex());
             commits.hasSnapshot();
-            return state.capture(node.groupId());
+            return state.capture(node.groupId()).limited(node.settings().isSelfManaged());
         });
     }
 

@@ -5,6 +5,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.internal.apply.Applier;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.read.Reader;
+import io.reactorraft.internal.state.BufferLimits;
 import io.reactorraft.internal.state.StateArchive;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -60,8 +61,8 @@ public final class Backups {
 
     private SortedMap<String, Flux<ByteBuffer>> withPatience(SortedMap<String, Flux<ByteBuffer>> states) {
         SortedMap<String, Flux<ByteBuffer>> limited = new TreeMap<>(states);
-        limited.replaceAll(
-                (part, buffers) -> withPatience(buffers, node.threads().timers()));
+        limited.replaceAll((part, buffers) -> withPatience(
+                BufferLimits.ofBackup(part, buffers), node.threads().timers()));
         return limited;
     }
 

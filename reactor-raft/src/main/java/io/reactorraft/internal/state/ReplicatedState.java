@@ -64,7 +64,13 @@ public final class ReplicatedState {
      * @param content may be subscribed to on any thread, while further entries are applied
      * @param logBytes bytes of entries applied since the process began
      */
-    public record Captured(SnapshotMetadata metadata, Flux<ByteBuffer> content, long logBytes) {}
+    public record Captured(SnapshotMetadata metadata, Flux<ByteBuffer> content, long logBytes) {
+
+        /** The same snapshot, whose content fails at a buffer beyond {@link BufferLimits#ofSnapshot}. */
+        public Captured limited(boolean isSelfManaged) {
+            return new Captured(metadata, BufferLimits.ofSnapshot(content, isSelfManaged), logBytes);
+        }
+    }
 
     public Machines<?, ?> machines() {
         return machines;

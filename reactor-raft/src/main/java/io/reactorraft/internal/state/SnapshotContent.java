@@ -25,6 +25,9 @@ import reactor.core.publisher.SynchronousSink;
  * <p><b>Threads.</b> That on which the content signals.
  */
 public final class SnapshotContent {
+    /** A piece is at most so much larger than the buffer of the part: two tags, the part's number and the length. */
+    static final int MAX_PIECE_HEAD_BYTES = 12;
+
     private final Flux<ByteBuffer> whole;
     private final GroupState group;
     private final int machine;

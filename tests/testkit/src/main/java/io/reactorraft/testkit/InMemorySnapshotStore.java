@@ -30,7 +30,6 @@ import reactor.core.publisher.Mono;
  * No clock is asked: a content that stands still is waited for.
  */
 public final class InMemorySnapshotStore implements SnapshotStore {
-    private static final int MAX_BUFFER_BYTES = 16 << 20;
     private static final int BUFFERS_IN_FLIGHT = 4;
 
     private final InMemoryDisk disk;

@@ -324,7 +324,7 @@ public abstract class SnapshotStoreContract {
     @Test
     void aBufferBeyondTheLimitIsRefused() {
         SnapshotStore store = open();
-        Flux<ByteBuffer> large = Flux.just(ByteBuffer.allocate((16 << 20) + 1));
+        Flux<ByteBuffer> large = Flux.just(ByteBuffer.allocate(SnapshotStore.MAX_BUFFER_BYTES + 1));
 
         assertThatThrownBy(() -> store.save(snapshot(5), large).block(SOON))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -1,5 +1,6 @@
 package io.reactorraft.wal.internal.snapshots;
 
+import io.reactorraft.spi.SnapshotStore;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -20,7 +21,10 @@ final class SnapshotLayout {
     static final int END = 0xFFFF_FFFF;
 
     /** The largest buffer: a frame is verified before it is shown, so it must fit into memory. */
-    static final int MAX_BUFFER_BYTES = 16 << 20;
+    static final int MAX_BUFFER_BYTES = SnapshotStore.MAX_BUFFER_BYTES;
+
+    /** Releases up to 0.6 take a larger frame for damage. */
+    static final int PORTABLE_BUFFER_BYTES = 16 << 20;
 
     private SnapshotLayout() {}
 

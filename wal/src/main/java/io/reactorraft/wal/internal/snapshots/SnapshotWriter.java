@@ -16,6 +16,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One snapshot on its way to the disk: temporary file, sync, rename, sync of the directory.
@@ -23,6 +25,8 @@ import java.util.zip.CRC32C;
  * <p>Used on the store's thread alone.
  */
 public final class SnapshotWriter implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 
     /** How much may wait for the disk: the log beside it waits for all of that when it syncs. */
     private static final long SYNC_EVERY_BYTES = 4 << 20;
@@ -44,6 +48,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private long contentBytes;
     private long unsynced;
     private long owedNanos;
+    private int largestBufferBytes;
 
     /** Begins a file; {@code metadata} has the id that names it. */
     SnapshotWriter(SnapshotRoom room, Owner owner, SnapshotMetadata metadata, int chunkBytes) throws IOException {
@@ -75,6 +80,7 @@ public final class SnapshotWriter implements AutoCloseable {
             throw new IllegalArgumentException("a snapshot's buffer has " + length + " bytes, and "
                     + SnapshotLayout.MAX_BUFFER_BYTES + " are the limit; emit smaller ones");
         }
+        largestBufferBytes = Math.max(largestBufferBytes, length);
         integer(length);
         integer(SnapshotLayout.frameChecksum(buffer));
         bytes(buffer.duplicate());
@@ -106,6 +112,14 @@ public final class SnapshotWriter implements AutoCloseable {
         channel.close();
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         Directories.sync(Directories.parent(file));
+        if (largestBufferBytes > SnapshotLayout.PORTABLE_BUFFER_BYTES) {
+            LOG.warn(
+                    "{} has a buffer of {} bytes. Releases up to 0.6 can neither read nor receive a buffer above {} MiB,"
+                            + " so have snapshot() emit smaller buffers before a rollback",
+                    file,
+                    largestBufferBytes,
+                    SnapshotLayout.PORTABLE_BUFFER_BYTES >> 20);
+        }
         return whole;
     }
 
@@ -134,6 +148,10 @@ public final class SnapshotWriter implements AutoCloseable {
 
     private void head(SnapshotFileHead head) throws IOException {
         ByteString message = head.toByteString();
+        if (message.size() > SnapshotLayout.MAX_HEAD_BYTES) {
+            throw new IllegalArgumentException("a snapshot's metadata has " + message.size() + " bytes, and "
+                    + SnapshotLayout.MAX_HEAD_BYTES + " are the limit");
+        }
         ByteBuffer bytes = ByteBuffer.allocate(SnapshotLayout.HEAD_BYTES + message.size())
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(SnapshotLayout.MAGIC)
