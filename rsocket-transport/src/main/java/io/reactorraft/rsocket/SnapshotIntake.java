@@ -5,6 +5,7 @@ import io.reactorraft.proto.SnapshotOpening;
 import io.reactorraft.rsocket.internal.frames.Chunk;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException;
+import io.reactorraft.spi.SnapshotStore;
 import io.reactorraft.spi.Transport.Receiver;
 import io.rsocket.Payload;
 import io.rsocket.exceptions.ApplicationErrorException;
@@ -126,9 +127,8 @@ final class SnapshotIntake {
             } else {
                 unfinished.add(piece.bytes());
                 unfinishedBytes += piece.bytes().remaining();
-                if (unfinishedBytes > wiring.config().maxMessageBytes()) {
-                    throw refused("a buffer larger than maxMessageBytes="
-                            + wiring.config().maxMessageBytes());
+                if (unfinishedBytes > SnapshotStore.MAX_BUFFER_BYTES) {
+                    throw refused("a buffer of more than " + SnapshotStore.MAX_BUFFER_BYTES + " bytes");
                 }
                 if (!piece.more()) {
                     buffers.add(finished());

@@ -10,6 +10,7 @@ import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.rsocket.internal.network.Backoff;
 import io.reactorraft.spi.Metric;
+import io.reactorraft.spi.SnapshotStore;
 import io.rsocket.Payload;
 import io.rsocket.exceptions.ApplicationErrorException;
 import io.rsocket.exceptions.RejectedException;
@@ -137,7 +138,7 @@ final class SnapshotSender {
         }
 
         private Mono<Void> stream(WelcomedConnection session, long from) {
-            Flux<Payload> chunks = Chunk.chunks(content, from, wiring.config().maxMessageBytes())
+            Flux<Payload> chunks = Chunk.chunks(content, from, SnapshotStore.MAX_BUFFER_BYTES)
                     .map(chunk -> ByteBufPayload.create(chunk.encode()))
                     .doOnError(error -> contentFailed = true)
                     .doOnRequest(n -> moved())

@@ -149,10 +149,14 @@ class SnapshotsTest {
         Cluster.introduce(a, b);
 
         a.transport().sendSnapshot("b", SNAPSHOT, Flux.empty()).block(Cluster.SOON);
+        // Far above this cluster's maxMessageBytes: whatever a snapshot store holds must get to a follower.
+        a.transport()
+                .sendSnapshot("b", SNAPSHOT, Flux.just(ByteBuffer.allocate(17 << 20)))
+                .block(Cluster.SOON);
         assertThatThrownBy(() -> a.transport()
-                        .sendSnapshot("b", SNAPSHOT, Flux.just(ByteBuffer.allocate((2 << 20) + 1)))
+                        .sendSnapshot("b", SNAPSHOT, Flux.just(ByteBuffer.allocate((64 << 20) + 1)))
                         .block(Cluster.SOON))
-                .hasMessageContaining("more than maxMessageBytes=2097152");
+                .hasMessageContaining("67108864 are the limit");
     }
 
     @Test

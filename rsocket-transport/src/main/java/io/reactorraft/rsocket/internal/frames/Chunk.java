@@ -58,7 +58,7 @@ public record Chunk(long number, boolean last, List<Piece> pieces) {
         int size = buffer.remaining();
         if (size > maxBufferBytes) {
             throw new IllegalArgumentException(
-                    "a buffer of the snapshot has " + size + " bytes, more than maxMessageBytes=" + maxBufferBytes);
+                    "a buffer of the snapshot has " + size + " bytes, and " + maxBufferBytes + " are the limit");
         }
         ByteBuffer copy = ByteBuffer.allocate(size).put(buffer.duplicate()).flip();
         List<Piece> pieces = new ArrayList<>();
