@@ -53,7 +53,7 @@ public record Alarm(Kind kind, String message) {
         NO_LEADER,
         /** With a store: the group's lease is not renewed, or this instance cannot reach the store. Locks and jobs stop. */
         NO_LEASE,
-        /** With a store: the state cannot be saved, or will soon be too large for that. */
+        /** With a store: the state cannot be saved, or will soon be too large for that. With any discovery: a halted member cannot rebuild its state. */
         STATE_NOT_SAVED,
         /** With a store: the record or the saved state is damaged, or of a later program. It is not overwritten, and no group begins. */
         STORE_UNREADABLE,

@@ -12,9 +12,9 @@ import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.internal.threads.TaskWatchdog;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.spi.Metric;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,7 +31,7 @@ import reactor.core.publisher.Sinks;
  * </pre>
  *
  * <p>The state machine refuses a command by {@link RaftException.Rejected}. If it throws anything else, the applier halts in front of
- * the entry, while Raft goes on. {@link Skipping} frees it again.
+ * the entry, while Raft goes on. {@link Skipping} frees it again, and {@link HaltedState} keeps its writes meanwhile.
  * A {@link LinkageError} ends the node: the program is incomplete, and no command is to blame.
  *
  * <p>{@link ApplierStage} names what it does just now. Work for the applier is bounded by the core, which hands out no more than its limit of unapplied bytes, and by the
@@ -55,13 +55,13 @@ public final class Applier<C, R> {
     private final Machines<C, R> machines;
     private final Sinks.One<AppliedView> remains = Sinks.one();
     private volatile AppliedView view;
-    private volatile @Nullable Long restoresSince;
     private long overtakenBy; // the index of the newest snapshot that is about to take the place of the log
     private final ApplierStages stages;
     private final StoreCommits commits;
     private final Restoration restoration;
     private final Rewind rewind;
     private final Skipping skipping;
+    private final HaltedState haltedState;
     private @Nullable ApplyListener listener; // set before the first entry comes
 
     public Applier(NodeContext node, Machines<C, R> machines) {
@@ -76,7 +76,8 @@ public final class Applier<C, R> {
         this.rewind = new Rewind(node, state, commits);
         this.stages = new ApplierStages(queue, this::fail);
         this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
-        this.restoration = new Restoration(node, state, commits, queue, this::restored, this::fail);
+        this.haltedState = new HaltedState(node, state, stages, queue, rewind, new SkipSteps());
+        this.restoration = new Restoration(node, state, commits, queue, this::restored, this::notRestored);
         this.watchdog = new TaskWatchdog(
                 queue,
                 node.config().slowApply(),
@@ -128,6 +129,10 @@ public final class Applier<C, R> {
     /** Whether it could undo the entry at which it halted; null if it has not halted, or has yet to find out. Any thread. */
     public ApplierHalt.@Nullable WayBack wayBack() {
         return skipping.wayBack();
+    }
+
+    public HaltedState haltedState() {
+        return haltedState;
     }
 
     /** What keeps entries from being skipped, or a restart from beginning with a known state. Any thread. */
@@ -183,13 +188,7 @@ public final class Applier<C, R> {
                 skipping.search(durable);
             });
         }
-        return watchdog.isBlocked(nowNanos) || restoresForLong(nowNanos);
-    }
-
-    /** Whether a snapshot takes long to replace the state. It may never end: the state machine has a Mono for that. Any thread. */
-    public boolean restoresForLong(long nowNanos) {
-        Long since = restoresSince;
-        return since != null && nowNanos - since > node.config().slowApply().toNanos();
+        return watchdog.isBlocked(nowNanos) || restoration.takesLong(nowNanos);
     }
 
     /**
@@ -285,38 +284,24 @@ public final class Applier<C, R> {
     }
 
     private void halt(ApplierJob job, Entry entry, Throwable failure) {
-        reads.fail(skipping.haltAt(entry, failure).refusal());
+        haltedState.forget();
+        ApplierHalt at = skipping.haltAt(entry, failure);
+        reads.fail(at.refusal());
         renewView();
         if (!job.isRepeated) {
             listener().halted(List.copyOf(job.changes), view.roster(), skipping.configuredUpTo());
         }
         job.changes.clear();
+        haltedState.rebuild(at);
     }
 
     private void applyOne(Entry entry, List<Entry> changes) throws InvalidProtocolBufferException {
         if (rewind.isWithout(entry.getIndex())) {
-            passOver(entry);
-            return;
-        }
-        boolean awaitsAnswer = false;
-        switch (entry.getType()) {
-            case ENTRY_NORMAL -> awaitsAnswer = !entry.getData().isEmpty() && application.apply(entry);
-            case ENTRY_CONF_CHANGE, ENTRY_CONF_CHANGE_V2 -> {
-                state.tellIfBegunAnew(entry);
-                changes.add(entry);
-            }
-            case UNRECOGNIZED -> throw new NewerRulesException("the entry is of type " + entry.getTypeValue());
-        }
-        state.applied(entry);
-        if (awaitsAnswer) {
+            application.passOver(entry);
+        } else if (application.apply(entry, changes)) {
             renewView();
             appended.applied(entry, null);
         }
-    }
-
-    private void passOver(Entry entry) {
-        application.passOver(entry);
-        state.skipped(entry);
     }
 
     /** Whether there is a state to capture. Any thread; only the apply thread gets an answer that lasts. */
@@ -336,11 +321,7 @@ public final class Applier<C, R> {
 
     /** Brings the state to a snapshot, before the loop begins. */
     public Mono<Void> recover(SnapshotMetadata snapshot) {
-        restoresSince = node.nanoTime();
-        return restoration.recover(snapshot).doOnSuccess(done -> {
-            restoresSince = null;
-            renewView();
-        });
+        return restoration.recover(snapshot).doOnSuccess(done -> renewView());
     }
 
     /**
@@ -369,19 +350,15 @@ public final class Applier<C, R> {
     public void restore(SnapshotMetadata snapshot) {
         queue.post(() -> {
             if (!hasEnded()) {
-                load(snapshot);
+                restoration.begin(snapshot);
             }
         });
     }
 
-    private void load(SnapshotMetadata snapshot) {
-        restoresSince = node.nanoTime();
-        restoration.begin(snapshot);
-    }
-
     private void restored(SnapshotMetadata snapshot) {
-        restoresSince = null;
-        if (stages.now() == ApplierStage.REWINDING) {
+        if (stages.now() == ApplierStage.REBUILDING) {
+            haltedState.applyRest();
+        } else if (stages.now() == ApplierStage.REWINDING) {
             long last = skipping.haltedIndex();
             reads.answerFrom(last); // none sees the older state
             jobs.addFirst(ApplierJob.again(snapshot.getIndex() + 1, last));
@@ -398,13 +375,21 @@ public final class Applier<C, R> {
         }
     }
 
+    private void notRestored(Throwable error) {
+        if (stages.now() == ApplierStage.REBUILDING) {
+            haltedState.failed("it could not restore its snapshot: " + error);
+        } else {
+            fail(error);
+        }
+    }
+
     private void resume() {
         stages.moveTo(ApplierStage.APPLYING);
         skipping.free();
         applyNext();
     }
 
-    private final class SkipSteps implements Skipping.Steps {
+    private final class SkipSteps implements HaltedState.Steps {
         @Override
         public ApplyListener listener() {
             return Applier.this.listener();
@@ -412,12 +397,12 @@ public final class Applier<C, R> {
 
         @Override
         public void load(SnapshotMetadata snapshot) {
-            Applier.this.load(snapshot);
+            restoration.begin(snapshot);
         }
 
         @Override
         public void goOnAfter(Entry poison) {
-            passOver(poison);
+            application.passOver(poison);
             renewView();
             resume();
         }
@@ -430,6 +415,21 @@ public final class Applier<C, R> {
         @Override
         public void goOn() {
             resume();
+        }
+
+        @Override
+        public void applyAgain(Entry entry) throws InvalidProtocolBufferException {
+            applyOne(entry, new ArrayList<>());
+        }
+
+        @Override
+        public boolean isCutOff() {
+            return cutOff != null;
+        }
+
+        @Override
+        public void rebuilt() {
+            renewView();
         }
     }
 
@@ -461,13 +461,14 @@ public final class Applier<C, R> {
      */
     public Mono<Void> end(RaftException why) {
         Sinks.Empty<Void> done = Sinks.empty();
-        queue.post(() -> {
-            boolean isWhole = !hasEnded() && !restoration.isUnderWay() && halt() == null && !isRewound();
+        queue.post(() -> haltedState.endWhenWhole(() -> {
+            boolean isWhole = haltedState.isRebuilt()
+                    || (!hasEnded() && !restoration.isUnderWay() && halt() == null && !isRewound());
             stop();
             remains.tryEmitValue(isWhole ? state.view() : null);
             reads.end(why);
             commits.end(isWhole).subscribe(nothing -> {}, this::fail, () -> queue.end(done::tryEmitEmpty));
-        });
+        }));
         return done.asMono();
     }
 
@@ -475,6 +476,7 @@ public final class Applier<C, R> {
     public Mono<Void> cutOff(RaftException why) {
         cutOff = why;
         return Mono.create(idle -> queue.post(() -> {
+            haltedState.endIfDue();
             restoration.store().end();
             commits.end(false).subscribe(nothing -> {}, idle::error, idle::success);
         }));

@@ -4,6 +4,8 @@ package io.reactorraft.internal.apply;
  * The current activity of the {@link Applier}.
  *
  * <pre>
+ *                      REBUILDING
+ *                          ⇅
  *   READING ⇄ APPLYING ⇄ HALTED ⇄ SEARCHING        any ─▶ RESTORING ─▶ APPLYING
  *                ▲         ⇅                       any ─▶ ENDED
  *                └──── REWINDING
@@ -16,6 +18,8 @@ enum ApplierStage {
     READING,
     /** It could not apply an entry, which may have had half its effect. */
     HALTED,
+    /** It has halted, and rebuilds the state from before that entry. See {@link HaltedState}. */
+    REBUILDING,
     /** It has halted, and reads the log in search of a skip. */
     SEARCHING,
     /** It has halted, and goes back to a snapshot from before the entry that is undone. */
@@ -29,11 +33,18 @@ enum ApplierStage {
         return switch (this) {
             case APPLYING -> interrupts || next == READING || next == HALTED;
             case READING, RESTORING -> interrupts || next == APPLYING;
-            case HALTED -> interrupts || next == SEARCHING || next == REWINDING || next == APPLYING;
+            case HALTED ->
+                interrupts || next == SEARCHING || next == REBUILDING || next == REWINDING || next == APPLYING;
+            case REBUILDING -> interrupts || next == REBUILDING || next == HALTED;
             case SEARCHING -> interrupts || next == HALTED;
             case REWINDING -> interrupts || next == APPLYING || next == HALTED;
             case ENDED -> next == ENDED;
         };
+    }
+
+    /** Whether the applier has halted, and leaves the state as it is. */
+    boolean isHalted() {
+        return this == HALTED || this == SEARCHING;
     }
 
     /** Whether the state is what the log gives up to some index. */

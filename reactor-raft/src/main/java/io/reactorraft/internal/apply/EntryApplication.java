@@ -13,9 +13,11 @@ import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.PartList;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.SessionOutcome;
+import io.reactorraft.replicated.NewerRulesException;
 import io.reactorraft.replicated.RuntimeState;
 import io.reactorraft.replicated.SessionTable;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 
 /** Applies one committed entry to the state, and answers the proposal that waits for it. Apply thread. */
@@ -36,9 +38,24 @@ public final class EntryApplication<R> {
     /**
      * If this throws, the replica must not go past the entry. The proposer has been told that the outcome is unknown.
      *
+     * @param changes gets the entry if it changes the configuration
      * @return whether the proposer has yet to be told: an entry of the runtime's own must show in the {@code AppliedView} first
      */
-    boolean apply(Entry entry) throws InvalidProtocolBufferException {
+    boolean apply(Entry entry, List<Entry> changes) throws InvalidProtocolBufferException {
+        boolean awaitsAnswer = false;
+        switch (entry.getType()) {
+            case ENTRY_NORMAL -> awaitsAnswer = !entry.getData().isEmpty() && applyData(entry);
+            case ENTRY_CONF_CHANGE, ENTRY_CONF_CHANGE_V2 -> {
+                state.tellIfBegunAnew(entry);
+                changes.add(entry);
+            }
+            case UNRECOGNIZED -> throw new NewerRulesException("the entry is of type " + entry.getTypeValue());
+        }
+        state.applied(entry);
+        return awaitsAnswer;
+    }
+
+    private boolean applyData(Entry entry) throws InvalidProtocolBufferException {
         try {
             return applyPayload(entry, read(entry));
         } catch (Throwable failure) {
@@ -56,9 +73,13 @@ public final class EntryApplication<R> {
      */
     void passOver(Entry entry) {
         Payload payload = payloadOf(entry);
-        if (!isCommand(payload)) {
-            return;
+        if (isCommand(payload)) {
+            countAsRejected(entry, payload);
         }
+        state.skipped(entry);
+    }
+
+    private void countAsRejected(Entry entry, Payload payload) {
         long session = payload.getSessionId();
         if (session == 0) {
             shared.rejected(entry.getTerm(), entry.getIndex(), payload.getFollowers());

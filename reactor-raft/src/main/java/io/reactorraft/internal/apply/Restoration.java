@@ -41,6 +41,7 @@ public final class Restoration {
     private final Disposable.Swap work = Disposables.swap();
     private @Nullable SnapshotMetadata loading;
     private @Nullable SnapshotMetadata next;
+    private volatile @Nullable Long sinceNanos;
 
     /**
      * Loads nothing yet.
@@ -83,18 +84,31 @@ public final class Restoration {
         return loading != null;
     }
 
+    /** Whether a snapshot takes long to replace the state. It may never end: the state machine has a Mono for that. Any thread. */
+    public boolean takesLong(long nowNanos) {
+        Long since = sinceNanos;
+        return since != null && nowNanos - since > node.config().slowApply().toNanos();
+    }
+
     /** Before anything else: brings the state to where a snapshot has it. */
     Mono<Void> recover(SnapshotMetadata snapshot) {
+        sinceNanos = node.nanoTime();
         return Mono.defer(() -> {
                     loading = snapshot;
                     return load(snapshot);
                 })
                 .subscribeOn(applyThread)
-                .then(Mono.fromRunnable(() -> loading = null));
+                .then(Mono.fromRunnable(this::loadsNoMore));
+    }
+
+    private void loadsNoMore() {
+        loading = null;
+        sinceNanos = null;
     }
 
     /** The snapshot is marked: it takes the place of all state. */
     void begin(SnapshotMetadata snapshot) {
+        sinceNanos = node.nanoTime();
         if (loading != null) {
             next = snapshot;
             return;
@@ -102,7 +116,7 @@ public final class Restoration {
         loading = snapshot;
         LOG.info("{} restores the snapshot at index {}", node.settings().logPrefix(), snapshot.getIndex());
         long begun = node.nanoTime();
-        work.update(load(snapshot).subscribe(nothing -> {}, failed, () -> loaded(snapshot, begun)));
+        work.update(load(snapshot).subscribe(nothing -> {}, this::notLoaded, () -> loaded(snapshot, begun)));
     }
 
     private Mono<Void> load(SnapshotMetadata snapshot) {
@@ -165,9 +179,14 @@ public final class Restoration {
         }
     }
 
+    private void notLoaded(Throwable error) {
+        loadsNoMore();
+        failed.accept(error);
+    }
+
     private void loaded(SnapshotMetadata snapshot, long begun) {
         node.record(Metric.SNAPSHOT_RESTORE_DURATION, node.nanoTime() - begun);
-        loading = null;
+        loadsNoMore();
         SnapshotMetadata newer = next;
         next = null;
         if (newer != null) {

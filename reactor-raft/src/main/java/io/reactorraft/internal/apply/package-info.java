@@ -15,6 +15,8 @@
  * continues on all replicas. The entry may have had half its effect. So each replica loads its last snapshot, or the
  * state that it saved before the first command, and applies the log again without the entry. A member that had applied
  * the entry does the same. If that member's last snapshot contains the entry, the member halts, and must be replaced.
+ * With a discovery the log does not outlast the member, so {@code HaltedState} rebuilds the state from before the entry
+ * at once. That state can be saved, and the member stays halted.
  *
  * <h2>State on disk</h2>
  *

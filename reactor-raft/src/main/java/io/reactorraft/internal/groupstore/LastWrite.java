@@ -1,6 +1,9 @@
 package io.reactorraft.internal.groupstore;
 
+import io.reactorraft.Peer;
 import io.reactorraft.internal.directory.Origins;
+import io.reactorraft.internal.leadership.Obstacle;
+import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.BlobName;
 import io.reactorraft.proto.GroupOrigin;
@@ -47,23 +50,37 @@ public final class LastWrite {
     private final StoreContext context;
     private final String id;
 
-    /** The term in which the member led when it stopped, or 0 if it did not lead. */
+    /**
+     * The term in which the member led when it stopped, or 0 if it did not lead. It is 0 for a halted leader, too,
+     * which must not mark the end: its claims may be older than those that an earlier leader has stored.
+     */
     private final long ledTerm;
 
-    /** Whether another member leads, and has renewed the lease a moment ago. */
+    /**
+     * Whether another member leads, and has renewed the lease a moment ago. It is false if a voter has halted, because
+     * that voter may lack writes which this member has acknowledged.
+     */
     private final boolean hasOtherLeader;
 
     private final @Nullable Renewals renewals;
 
     /** Notes the member's role, and then ends its lease, so that no further renewal competes with the final writes. */
-    public LastWrite(StoreAccess store, String id, MemberLease lease) {
+    public LastWrite(StoreAccess store, String id, MemberLease lease, @Nullable LocalNode<?, ?> member) {
         this.store = store;
         this.context = store.context();
         this.id = id;
-        this.ledTerm = lease.electedTerm();
-        this.hasOtherLeader = ledTerm == 0 && store.health().isRenewed();
+        this.ledTerm = member != null && member.applier().halt() != null ? 0 : lease.electedTerm();
+        this.hasOtherLeader =
+                lease.electedTerm() == 0 && store.health().isRenewed() && (member == null || !knowsHaltedVoter(member));
         this.renewals = lease.renewals();
         lease.end();
+    }
+
+    private static boolean knowsHaltedVoter(LocalNode<?, ?> member) {
+        return member.status().peers().stream()
+                .filter(peer -> !peer.member().learner())
+                .map(Peer::succession)
+                .anyMatch(voter -> voter != null && Obstacle.HALTED.words().equals(voter.obstacle()));
     }
 
     /**

@@ -1,11 +1,13 @@
 package io.reactorraft.internal.groupstore;
 
+import io.reactorraft.internal.apply.HaltedState;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.BlobName;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseReport;
 import io.reactorraft.proto.Member.Stage;
+import io.reactorraft.proto.StatePosition;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,9 @@ final class StateSaver {
 
     /** Why the last attempt failed, or empty if it succeeded. */
     private String failure = "";
+
+    /** The position of the state that this saver last tried to save while the member was halted, or null. */
+    private @Nullable StatePosition triedWhileHalted;
 
     /** A written blob, the fingerprint of its state from the {@link Inventory}, and the time when the save began. */
     private record Save(BlobName name, List<Object> changes, long nanos) {}
@@ -97,11 +102,38 @@ final class StateSaver {
             // The published save covers every change from before that save began.
             unsavedNanos = saved.nanos();
         }
+        if (!isSaving && isRested(record)) {
+            save(now.changes(), member.inspect(() -> capture(member.applier().view())));
+        }
+    }
+
+    /**
+     * Follows a renewal for which the state machines gave no inventory. If they have halted, their state from before the
+     * halt is saved once, and without a pause: an operator or a platform is likely to end the process soon.
+     */
+    void renewedWithoutInventory(GroupRecord record) {
+        HaltedState halted = member.applier().haltedState();
+        if (!halted.isRebuilt()) {
+            return;
+        }
+        StatePosition position = StatePositions.of(member.applier().view());
+        if (!StatePositions.isNewer(position, record.getState().getPosition())) {
+            unsavedNanos = null;
+            failure = "";
+            return;
+        }
+        unsavedNanos = unsavedNanos == null ? context.nanoTime() : unsavedNanos;
+        boolean isWritten = latest != null && latest.name().getPosition().equals(position);
+        if (!isSaving && !isWritten && (!position.equals(triedWhileHalted) || isRested(record))) {
+            triedWhileHalted = position;
+            save(List.of(), halted.inspect(this::capture));
+        }
+    }
+
+    private boolean isRested(GroupRecord record) {
         Duration pause = (areAllMembersLeaving() ? Duration.ZERO : PAUSE)
                 .plusSeconds(record.getState().getBytes() / BYTES_PER_SECOND);
-        if (!isSaving && (endedNanos == null || context.since(endedNanos).compareTo(pause) >= 0)) {
-            save(now.changes());
-        }
+        return endedNanos == null || context.since(endedNanos).compareTo(pause) >= 0;
     }
 
     /**
@@ -116,22 +148,21 @@ final class StateSaver {
      * Starts a save. The fingerprint was taken before the capture, so a change in between causes an extra save, and is
      * never missed.
      */
-    private void save(List<Object> changes) {
+    private void save(List<Object> changes, Mono<Mono<BlobName>> captured) {
         long began = context.nanoTime();
         isSaving = true;
-        work.update(member.<Mono<BlobName>>inspect(this::capture)
-                .flatMap(write -> write)
+        work.update(captured.flatMap(write -> write)
                 .publishOn(context.control())
                 .subscribe(
                         name -> {
                             latest = new Save(name, changes, began);
                             ended("");
                         },
-                        error -> ended(StoreContext.reason(error))));
+                        error -> ended(StoreContext.reason(error)),
+                        () -> isSaving = false)); // a skip may have come before the capture of a halted state
     }
 
-    private Mono<BlobName> capture() {
-        AppliedView view = member.applier().view();
+    private Mono<BlobName> capture(AppliedView view) {
         return store.states()
                 .capture(view)
                 .flatMap(bytes -> store.blobs().write(Blobs.STATE, StatePositions.of(view), member.id(), bytes));

@@ -128,7 +128,8 @@ public final class SnapshotTaker {
 
     /** Why the log grows, members cannot be brought up to date, or no entry can be skipped. Any thread. */
     public List<Alarm> alarms() {
-        return shared.withAlarm(ownAlarms());
+        return Stream.concat(shared.withAlarm(ownAlarms()).stream(), applier.haltedState().alarms().stream())
+                .toList();
     }
 
     private List<Alarm> ownAlarms() {

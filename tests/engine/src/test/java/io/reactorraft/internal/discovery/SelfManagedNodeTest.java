@@ -131,7 +131,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
-    void aSurvivorWithAHaltedStateBootstrapsAnEmptyGroup() {
+    void aSurvivorThatHasHaltedBootstrapsWithTheStateFromBeforeTheHalt() {
         List<Pod> all = pods.bootstrap(3);
         pods.await(pods.leader().node.propose("sound"));
         Pod survivor = pods.leader();
@@ -142,8 +142,8 @@ class SelfManagedNodeTest {
 
         pods.until(() -> survivor.groups.size() == 2);
 
-        assertThat(survivor.groups.get(1).origin()).isEqualTo(GroupBegan.Origin.EMPTY);
-        assertThat(survivor.state.words).isEmpty();
+        assertThat(survivor.groups.get(1).origin()).isEqualTo(GroupBegan.Origin.SURVIVOR);
+        assertThat(survivor.state.words).containsExactly("sound");
     }
 
     @Test

@@ -20,6 +20,10 @@ final class Words implements StateMachine<String, String> {
     final List<String> words = new ArrayList<>();
     final List<Integer> beginnings = new ArrayList<>();
     boolean isBroken;
+
+    /** A word that halts only this replica, half way. */
+    String ownPoison = "poison";
+
     Mono<Void> endOfRestore = Mono.empty();
     int wanted;
     private final int version;
@@ -47,7 +51,7 @@ final class Words implements StateMachine<String, String> {
     @Override
     public String apply(Committed<String> entry) {
         words.add(entry.command());
-        if (isBroken || entry.command().equals("poison")) {
+        if (isBroken || entry.command().equals("poison") || entry.command().equals(ownPoison)) {
             throw new IllegalStateException("poisoned");
         }
         return "version " + entry.version();

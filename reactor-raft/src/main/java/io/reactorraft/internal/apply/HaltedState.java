@@ -1,0 +1,245 @@
+package io.reactorraft.internal.apply;
+
+import io.reactorraft.Alarm;
+import io.reactorraft.internal.context.NodeContext;
+import io.reactorraft.internal.state.AppliedView;
+import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.proto.Entry;
+import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.replicated.OtherStateException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+
+/**
+ * Rebuilds the state of a halted member of a self-managing group, as it was before the entry that failed.
+ *
+ * <p>Such a member's log is deleted when the member ends, so its acknowledged writes survive only in the state. The
+ * failed entry may have had half its effect on that state. So this class loads the latest snapshot, and applies the log
+ * again up to the entry before. It does so at the halt, because a stop has little time. The applier stays halted, and
+ * only a skip frees it.
+ *
+ * <p><b>Threads.</b> Apply thread, but for {@link #alarms}, {@link #isRebuilt}, {@link #delaysEnd} and {@link #inspect}.
+ */
+public final class HaltedState {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HaltedState.class);
+
+    /** How long a stop waits for a state that is being rebuilt, in addition to its grace period. */
+    public static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
+
+    /** How often an applier that is to end checks whether its state is whole. */
+    private static final long POLL_MILLIS = 10;
+
+    private final NodeContext node;
+    private final ReplicatedState state;
+    private final ApplierStages stages;
+    private final SerialQueue applyThread;
+    private final Rewind rewind;
+    private final Steps applier;
+
+    /** Only a standalone node can have both a discovery and a {@code DiskStateMachine}, and nobody inherits its state. */
+    private final boolean isNeeded;
+
+    /** The index of the entry at which the applier halted last. */
+    private long haltedIndex;
+
+    private volatile boolean isWhole;
+
+    /** Why the state could not be rebuilt after the present halt, or empty. */
+    private volatile String failure = "";
+
+    private volatile @Nullable Runnable waitingEnd;
+
+    /** The operations of the applier that are needed to rebuild the state. */
+    interface Steps extends Skipping.Steps {
+        /** Whether the state machines may be called no more. */
+        boolean isCutOff();
+
+        /** Applies an entry that was applied before. */
+        void applyAgain(Entry entry) throws Exception;
+
+        /** Shows the rebuilt state to other threads. */
+        void rebuilt();
+    }
+
+    HaltedState(
+            NodeContext node,
+            ReplicatedState state,
+            ApplierStages stages,
+            SerialQueue applyThread,
+            Rewind rewind,
+            Steps applier) {
+        this.node = node;
+        this.state = state;
+        this.stages = stages;
+        this.applyThread = applyThread;
+        this.rewind = rewind;
+        this.applier = applier;
+        this.isNeeded = node.settings().isSelfManaged() && state.machines().store() == null;
+    }
+
+    /** Forgets the outcome of the last halt. It comes first at a halt, because the later steps may run out of memory. */
+    void forget() {
+        isWhole = false;
+        failure = "";
+    }
+
+    /** Begins to rebuild the state, after the applier has halted. */
+    void rebuild(ApplierHalt at) {
+        haltedIndex = at.index();
+        // A member that has applied a skipped entry must not keep the effect of that entry. Skipping undoes it.
+        if (!isNeeded || at.cause() instanceof OtherStateException) {
+            return;
+        }
+        if (isRewound()) {
+            failed("it had applied that entry and later ones before");
+            return;
+        }
+        await(applier.listener().beforeRewind().then(Mono.defer(() -> rewind.findStart(at.index()))), start -> {
+            SnapshotMetadata snapshot = start.snapshot();
+            if (snapshot == null) {
+                failed(start.obstacle());
+            } else {
+                rewind.beginWith(snapshot);
+                applier.load(snapshot);
+            }
+        });
+    }
+
+    /** Continues after the snapshot was loaded, or after some of the entries were applied. */
+    void applyRest() {
+        long last = haltedIndex - 1;
+        if (state.index() < last) {
+            await(CommittedEntries.read(node, state.index() + 1, last), this::applyAgain);
+            return;
+        }
+        LOG.info("{} has rebuilt its state up to index {}, and stays halted", prefix(), last);
+        isWhole = true;
+        stages.moveTo(ApplierStage.HALTED);
+        applier.rebuilt();
+    }
+
+    private void applyAgain(List<Entry> entries) {
+        if (entries.isEmpty()) {
+            failed("its log lacks the entry at index " + (state.index() + 1));
+            return;
+        }
+        for (Entry entry : entries) {
+            if (applier.isCutOff()) {
+                return;
+            }
+            try {
+                applier.applyAgain(entry);
+            } catch (Throwable thrown) {
+                failed("it could not apply the entry at index " + entry.getIndex() + " again: " + thrown);
+                return;
+            }
+        }
+        applyThread.progressed();
+        applyRest();
+    }
+
+    /** An error does not end the node, because a halted member still votes and stores entries. */
+    private <T> void await(Mono<T> answer, Consumer<T> then) {
+        stages.await(ApplierStage.REBUILDING, answer.single().materialize(), signal -> {
+            if (signal.isOnError()) {
+                failed("it could not read its log: " + signal.getThrowable());
+            } else if (!applier.isCutOff()) {
+                then.accept(Objects.requireNonNull(signal.get()));
+            }
+        });
+    }
+
+    /** Gives up. The reason completes a sentence that ends with "because". */
+    void failed(String why) {
+        failure = "has halted at index " + haltedIndex + ", and cannot rebuild its state from before that"
+                + " entry, because " + why + ". So it can neither save its state nor pass it on to the next group."
+                + " Unless another instance has the state, acknowledged writes are lost when this member ends";
+        LOG.error("{} {}", prefix(), failure);
+        if (stages.now() == ApplierStage.REBUILDING) {
+            stages.moveTo(ApplierStage.HALTED);
+        }
+    }
+
+    /** Whether the state is older than one that the applier has shown before. */
+    private boolean isRewound() {
+        return state.index() < applier.view().index();
+    }
+
+    private String prefix() {
+        return node.settings().logPrefix();
+    }
+
+    /** Says why the state could not be rebuilt, for as long as the applier is halted. */
+    public List<Alarm> alarms() {
+        String why = failure;
+        return why.isEmpty() || !stages.now().isHalted()
+                ? List.of()
+                : List.of(new Alarm(Alarm.Kind.STATE_NOT_SAVED, why));
+    }
+
+    /** Whether the applier is halted, and the state is exactly that before the entry that failed. */
+    public boolean isRebuilt() {
+        return stages.now().isHalted() && isWhole;
+    }
+
+    /** Runs the query on the apply thread, and signals there. The result is empty unless the state is rebuilt. */
+    public <T> Mono<T> inspect(Function<AppliedView, T> query) {
+        return Mono.fromSupplier(() -> isRebuilt() && !applier.isCutOff() ? query.apply(state.view()) : null)
+                .subscribeOn(applyThread);
+    }
+
+    /** Runs the end of the applier, but not while the state is being rebuilt, after a halt or for a skip. */
+    void endWhenWhole(Runnable end) {
+        if (isUnderWay()) {
+            waitingEnd = end;
+            endIfDue();
+        } else {
+            end.run();
+        }
+    }
+
+    /** Whether the end of the applier waits for the state. */
+    public boolean delaysEnd() {
+        return waitingEnd != null;
+    }
+
+    /** Runs an end that waits, if the state is whole by now, or if the stop has run out of time. */
+    void endIfDue() {
+        Runnable end = waitingEnd;
+        if (end == null) {
+            return;
+        }
+        if (isUnderWay() && !applier.isCutOff()) {
+            node.threads()
+                    .timers()
+                    .schedule(() -> applyThread.post(this::endIfDue), POLL_MILLIS, TimeUnit.MILLISECONDS);
+            return;
+        }
+        if (isUnderWay()) {
+            LOG.error(
+                    "{} stops before it has rebuilt its state, so it can neither save that state nor pass it on. Unless"
+                            + " another instance has the state, acknowledged writes are lost",
+                    prefix());
+        }
+        waitingEnd = null;
+        end.run();
+    }
+
+    private boolean isUnderWay() {
+        ApplierStage stage = stages.now();
+        return isNeeded
+                && (stage == ApplierStage.REBUILDING
+                        || stage == ApplierStage.REWINDING
+                        || (stage.hasWholeState() && isRewound()));
+    }
+}
