@@ -271,6 +271,9 @@ final class Renewals {
         if (namesOtherBlobs) {
             sweep.replace(store.blobs().sweep(record).subscribe());
         }
+        if (inventory == null) {
+            saver.renewedWithoutInventory(record);
+        }
         store.health().reported(report());
         renewed.run();
     }

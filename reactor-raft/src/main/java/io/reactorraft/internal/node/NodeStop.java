@@ -3,6 +3,7 @@ package io.reactorraft.internal.node;
 import io.reactorraft.Alarm;
 import io.reactorraft.RaftException;
 import io.reactorraft.Role;
+import io.reactorraft.internal.apply.HaltedState;
 import io.reactorraft.internal.context.Lifecycle;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.context.NodeServices;
@@ -78,6 +79,9 @@ final class NodeStop {
         Mono<Void> ended = endParts.cache();
         return leave.onErrorResume(this::leaveAtOnce)
                 .then(within(1, ended))
+                .then(Mono.defer(() -> parts.applier().haltedState().delaysEnd()
+                        ? until(() -> !parts.applier().haltedState().delaysEnd(), HaltedState.STOP_PATIENCE)
+                        : Mono.empty()))
                 .then(Mono.defer(() -> Mono.when(endCalls(begun, ended), close(begun))));
     }
 

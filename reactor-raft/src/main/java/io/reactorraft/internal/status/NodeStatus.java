@@ -109,7 +109,7 @@ public final class NodeStatus implements RunLoop.Turn {
                     : Statuses.with(now, leadership.latest());
         }
         List<Alarm> whileItStarts =
-                applier.restoresForLong(node.nanoTime()) ? List.of(health.slowAlarm()) : search.get();
+                applier.restoration().takesLong(node.nanoTime()) ? List.of(health.slowAlarm()) : search.get();
         return Statuses.withoutLog(leadership.latest(), whileItStarts, node.nanoTime());
     }
 

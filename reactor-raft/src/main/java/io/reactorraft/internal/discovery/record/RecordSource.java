@@ -130,7 +130,7 @@ public final class RecordSource implements GroupSource {
     public Mono<Void> leave(@Nullable LocalNode<?, ?> member) {
         // If no member has applied anything, the state machines still hold the state from before this membership.
         Mono<AppliedView> kept = Mono.justOrEmpty(instanceState.machines().held());
-        LastWrite last = new LastWrite(store, id, lease);
+        LastWrite last = new LastWrite(store, id, lease, member);
         return member == null
                 ? last.run(kept, 0)
                 : last.run(
