@@ -40,7 +40,7 @@ final class Leader implements RoleState {
         log = context.log();
         ownAcceptance = log.lastIndex();
         lastIndexOfFormerVoters = log.lastIndex();
-        node.leadsThisTerm();
+        node.leadsAfter(log.lastIndex(), log.lastTerm());
         timer = new Countdown(config.electionTicks);
         followers = new Followers(config, node.configuration(), log.lastIndex());
         lease = new LeaderLease(context.promises(), node, log, followers);

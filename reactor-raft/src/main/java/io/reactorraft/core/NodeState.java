@@ -23,6 +23,7 @@ final class NodeState {
     private boolean wasSoleVoter;
     private Tie tie = Tie.NONE;
     private long lastLedTerm;
+    private long lastForeignIndex;
 
     /** The progress of this node in breaking a tie, in this term and with these voters. See {@link TieBreak}. */
     private enum Tie {
@@ -128,13 +129,15 @@ final class NodeState {
         return next.decidesLike(configuration) || next.isSoleVoter(id);
     }
 
-    void leadsThisTerm() {
+    /** This node begins to lead, and its log ends with this entry. */
+    void leadsAfter(long index, long termOfEntry) {
+        lastForeignIndex = lastForeignIndex(index, termOfEntry);
         lastLedTerm = term;
     }
 
-    /** The latest term that this node has led since its start, or 0. */
-    long lastLedTerm() {
-        return lastLedTerm;
+    /** The index of the last entry that another leader has appended, in a log that ends with this entry. */
+    long lastForeignIndex(long index, long termOfEntry) {
+        return termOfEntry == lastLedTerm ? lastForeignIndex : index;
     }
 
     void askToGoAlone() {

@@ -155,20 +155,20 @@ public final class TieBreak {
     }
 
     /**
-     * Commits the whole log of one of two voters that ends without a leader, and returns whether that has committed anything. The missing
-     * leader may have acknowledged these entries, and the next group begins with applied entries only. Both voters have the entries, so no
-     * leader can replace them. That does not hold if this node has appended the last entry itself.
+     * Commits the entries that one of two voters has received, when it ends without a leader. Returns whether that has committed anything. The
+     * missing leader may have acknowledged these entries, and the next group begins with applied entries only. Both voters have the entries,
+     * so no leader can replace them. That does not hold for the entries that this node has appended itself afterwards.
      */
     public boolean commitWhatBothHave() {
-        boolean isShared = !otherVoter().isEmpty()
+        long shared = node.lastForeignIndex(log.lastIndex(), log.lastTerm());
+        boolean commits = !otherVoter().isEmpty()
                 && core.role().leaderId().isEmpty()
-                && log.lastTerm() != node.lastLedTerm()
-                && log.lastIndex() > log.commit()
+                && shared > log.commit()
                 && !mayBeOutvoted();
-        if (isShared) {
-            log.commitTo(log.lastIndex());
+        if (commits) {
+            log.commitTo(shared);
         }
-        return isShared;
+        return commits;
     }
 
     /** Whether this node is a quorum by itself. Its next change of the voters can only take the other vote away. */

@@ -213,6 +213,21 @@ class TieBreakTest {
         assertThat(leader.raw().tieBreak().commitWhatBothHave()).isFalse();
     }
 
+    @Test
+    void aLeaderThatHasCommittedNothingCommitsWhatItHadReceivedBefore() {
+        leader.propose("acknowledged");
+        long index = leader.raw().lastIndex();
+        cluster.lose(message -> message.getCommit() >= index || (message.getFrom().equals("n2") && message.getEntriesCount() > 0));
+        cluster.settle();
+        handOver(leader, follower);
+        cluster.isolate(follower);
+        follower.tick(follower.raw().electionTicksLeft());
+        follower.tick(follower.raw().electionTicksLeft());
+
+        assertThat(follower.raw().tieBreak().commitWhatBothHave()).isTrue();
+        assertThat(follower.raw().commitIndex()).isEqualTo(index).isLessThan(follower.raw().lastIndex());
+    }
+
     private void demoteAndPromoteTheFollower() {
         leader.proposeChange(change(ADD_LEARNER, "n2"));
         cluster.settle();

@@ -62,6 +62,7 @@ public final class LastWrite {
      */
     private final boolean hasOtherLeader;
 
+    private final boolean isQuarantined;
     private final @Nullable Renewals renewals;
 
     /** Notes the member's role, and then ends its lease, so that no further renewal competes with the final writes. */
@@ -72,6 +73,7 @@ public final class LastWrite {
         this.ledTerm = member != null && member.applier().halt() != null ? 0 : lease.electedTerm();
         this.hasOtherLeader =
                 lease.electedTerm() == 0 && store.health().isRenewed() && (member == null || !knowsHaltedVoter(member));
+        this.isQuarantined = member != null && member.isQuarantined();
         this.renewals = lease.renewals();
         lease.end();
     }
@@ -130,8 +132,10 @@ public final class LastWrite {
         GroupOrigin group = Origins.of(state.roster());
         boolean isLast = ledTerm != 0 && !canOthersGoOn(state.roster());
         Function<Optional<BlobName>, Mono<Void>> write = saved -> change(seen -> {
-            if (seen.namesRivalOf(ledTerm, id)) {
-                return Mono.empty(); // This state is of another history, so its index says nothing about its age.
+            if (isQuarantined || seen.namesWinnerOver(state.roster(), ledTerm, id)) {
+                // The index of this state may be higher, and would then replace the history that the group continues.
+                notSaved("its group continues with another history, because the store has lost a write");
+                return Mono.empty();
             }
             GroupRecord.Builder record = seen.record().toBuilder();
             saved.ifPresent(name -> StateSaver.publish(record, name));

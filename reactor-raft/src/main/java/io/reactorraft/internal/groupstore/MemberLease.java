@@ -135,10 +135,9 @@ public final class MemberLease implements GroupLease {
         return electedTerm != 0;
     }
 
-    /** Returns whether this member is elected, and the latest known record does not let it renew. */
+    /** Returns whether this member leads as the only voter, and the latest known record names another leader. */
     public boolean isRefused() {
-        long term = electedTerm;
-        return term != 0 && !store.record().latest().mayBeRenewedBy(group(), term, id);
+        return store.record().latest().namesWinnerOver(member().applier().view().roster(), electedTerm, id);
     }
 
     private GroupOrigin group() {
@@ -227,6 +226,7 @@ public final class MemberLease implements GroupLease {
 
     @Override
     public void keepContact() {
+        store.record().expectOtherWriter();
         if (!store.window().isYoungerThan(CONTACT_OVERDUE)) {
             context.control().post(() -> {
                 if (!isAskingOutOfTurn && !hasEnded) {
@@ -338,6 +338,7 @@ public final class MemberLease implements GroupLease {
                                 .setReachesStore(reachesStore
                                         && !isElected()
                                         && store.record().mayTakeWrites())))
+                .filter(report -> !hasEnded)
                 .doOnNext(store.health()::reported)
                 .filter(report -> !report.getWithholdsVouch())
                 .doOnNext(report -> confirmed.run())

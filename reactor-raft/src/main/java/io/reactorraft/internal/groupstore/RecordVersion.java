@@ -2,8 +2,11 @@ package io.reactorraft.internal.groupstore;
 
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.replicated.Roster;
+import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.spi.GroupStore;
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * One version of the group's record, with what this instance knew about its age when it read or wrote the version.
@@ -121,11 +124,24 @@ public record RecordVersion(
      * Returns whether the record names another member as the leader of this term. A term has two leaders only if the
      * store has lost the write that broke a tie.
      */
-    boolean namesRivalOf(long term, String id) {
+    private boolean namesRivalOf(long term, String id) {
         return record.hasLeader()
                 && record.getTerm() == term
                 && record.getLeader().getTerm() == term
                 && !record.getLeader().getId().equals(id);
+    }
+
+    /**
+     * Returns whether another member leads this group, although this member leads it as the only voter. No election can
+     * depose the only voter, so both members have continued alone, and their histories differ.
+     *
+     * @param term the term that this member leads, or 0 if it does not lead
+     */
+    boolean namesWinnerOver(Roster roster, long term, String id) {
+        return term != 0
+                && roster.voters().equals(Set.of(id))
+                && record.getOrigin().equals(Origins.of(roster))
+                && (record.getTerm() > term || namesRivalOf(term, id));
     }
 
     /**

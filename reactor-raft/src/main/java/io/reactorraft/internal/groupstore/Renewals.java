@@ -164,7 +164,12 @@ final class Renewals {
     void renew() {
         Sinks.Empty<Void> thisTry = nextTry;
         nextTry = Sinks.empty();
-        Mono<RecordVersion> known = store.record().readUnlessJustWritten().doOnNext(this::forgetBlobsIfTurnedBack);
+        // A write of this instance in an earlier term says nothing about the leaders in between.
+        SharedRecord shared = store.record();
+        Mono<RecordVersion> known = (shared.latest().record().getTerm() == term
+                        ? shared.readUnlessJustWritten()
+                        : shared.read())
+                .doOnNext(this::forgetBlobsIfTurnedBack);
         lastTrySucceeded = false;
         isRenewalRequested = false;
         isIdle = false;

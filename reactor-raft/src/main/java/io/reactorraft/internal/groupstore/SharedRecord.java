@@ -36,8 +36,8 @@ public final class SharedRecord {
     /** When the latest write failed, or null if the store has answered that write. */
     private @Nullable Long writeFailedNanos;
 
-    /** The version that this instance's latest write has stored, or -1 if that write has not succeeded. */
-    private long writtenVersion = -1;
+    /** The version that this instance's latest write has stored, or -1 if that write may not be the last. */
+    private volatile long writtenVersion = -1;
 
     SharedRecord(StoreCalls calls, StoreHealth health, FailoverWindow window) {
         this.context = calls.context();
@@ -73,6 +73,11 @@ public final class SharedRecord {
     /** Skips the read if the latest known version is this instance's own write. A compare-and-set notices any change. */
     Mono<RecordVersion> readUnlessJustWritten() {
         return Mono.defer(() -> latest.version() == writtenVersion ? Mono.just(latest) : read());
+    }
+
+    /** Notes that another member leads, so this instance's latest write is out of date. Any thread may call this. */
+    void expectOtherWriter() {
+        writtenVersion = -1;
     }
 
     /** A call and the handling of its answer take one turn, so the answers are seen in the order of the calls. */

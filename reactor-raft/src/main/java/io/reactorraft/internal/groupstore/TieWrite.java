@@ -6,6 +6,7 @@ import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.WholeVoters;
 import io.reactorraft.spi.GroupStore;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
@@ -41,6 +42,7 @@ record TieWrite(StoreAccess store, GroupOrigin group, String id) {
                 .switchIfEmpty(refused("the record in the store no longer names this group"))
                 .flatMap(seen -> store.context()
                         .within(GroupStore.PATIENCE, decide.apply(seen.record()))
+                        .onErrorResume(TimeoutException.class, late -> refused("its own run loop did not answer in time"))
                         .flatMap(request -> write(seen, request)
                                 .switchIfEmpty(
                                         repeats == 0
@@ -60,9 +62,8 @@ record TieWrite(StoreAccess store, GroupOrigin group, String id) {
         FailoverWindow window = store.window();
         return window.isOpen()
                 ? Mono.just(value)
-                : refused("it cannot rule out that the other voter has broken the tie, and that a failover of the"
-                        + " store has lost that write. It is sure only for "
-                        + window.length().toSeconds() + " s after their last contact. Unless the other voter"
+                : refused("it has no confirmation from the last " + window.length().toSeconds() + " s that the other voter has not continued alone. The"
+                        + " record cannot rule that out, since a store may lose writes in a failover. Unless the other voter"
                         + " returns or renews the lease, a new group begins when the lease has run out");
     }
 

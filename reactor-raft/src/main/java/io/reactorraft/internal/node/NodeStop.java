@@ -188,15 +188,15 @@ final class NodeStop {
         if (!node.lease().breaksTies()) {
             return Mono.empty();
         }
-        AtomicLong lastIndex = new AtomicLong();
+        AtomicLong index = new AtomicLong();
         Mono<Void> committed = node.loop().ask((core, sink) -> {
             if (core.tieBreak().commitWhatBothHave()) {
                 parts.proposals().end(why);
-                lastIndex.set(core.lastIndex());
+                index.set(core.commitIndex());
             }
             sink.success();
         });
-        return within(1, committed.then(until(() -> parts.applier().view().index() >= lastIndex.get(), share(1))));
+        return within(1, committed.then(until(() -> parts.applier().view().index() >= index.get(), share(1))));
     }
 
     /** A member that is alone has nobody to wait for. */

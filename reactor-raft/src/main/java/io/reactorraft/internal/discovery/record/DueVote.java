@@ -25,20 +25,29 @@ public record DueVote(Instance instance, StoreAccess store, LocalNode<?, ?> memb
 
     /** Completes as soon as no vote is due, and at the latest after {@link #MAX_WAIT}. */
     public Mono<Void> await() {
-        long began = instance.nanoTime();
-        Mono<Boolean> over = Mono.fromSupplier(() -> !isDue() || instance.nanoTime() - began >= MAX_WAIT.toNanos());
-        return instance.untilEmitted(over.filter(isOver -> isOver), PAUSE).then();
+        return instance.untilEmitted(Mono.defer(this::isSettled).filter(isSettled -> isSettled), PAUSE)
+                .then()
+                .timeout(MAX_WAIT, Mono.empty(), instance.threads().timers());
     }
 
-    private boolean isDue() {
+    private Mono<Boolean> isSettled() {
         Roster roster = member.applier().view().roster();
-        if (member.hasEnded()) {
-            return false;
+        if (!roster.voters().contains(member.id())) {
+            return Mono.just(member.hasEnded() || !hasFreeSeat(roster));
         }
-        if (roster.voters().contains(member.id())) {
-            // One of two voters is of use only once it could continue alone.
-            return roster.voters().size() == 2 && !store.window().isOpen();
+        if (roster.voters().size() != 2) {
+            return Mono.just(true);
         }
+        // One of two voters is of use only once it could continue alone.
+        return store.window().isOpen()
+                ? store.record()
+                        .read()
+                        .map(seen -> seen.record().getWhole().getIdsList().contains(member.id()))
+                        .onErrorReturn(false)
+                : Mono.just(false);
+    }
+
+    private boolean hasFreeSeat(Roster roster) {
         List<Member> staying = roster.all().stream()
                 .filter(each -> each.getStage() == Stage.STAYS)
                 .toList();

@@ -95,7 +95,7 @@ public final class RecordWatch {
                 .repeatWhenEmpty(Function.identity());
     }
 
-    /** A leader that the record refuses does not count. If it is the only voter, nothing would ever depose it. */
+    /** An only voter that the record refuses does not count as a leader, although nothing would ever depose it. */
     private boolean hasLeader() {
         return lease.isElected()
                 ? !lease.isRefused()

@@ -101,6 +101,36 @@ class TwoReplicasTest {
     }
 
     @Test
+    void theLoserOfAFailoverWithinTheWindowDoesNotReplaceTheSavedStateAtItsStop() {
+        List<Pod> two = startTwo();
+        failOver(two, 0, 0);
+        List.of("a", "b", "c", "d", "e").forEach(word -> pods.await(two.get(0).node.propose(word)));
+
+        ways.get(0).isAway = false;
+        pods.await(two.get(0).node.stop());
+        pods.await(two.get(1).node.stop());
+        Pod next = pods.start();
+        pods.until(next::leads);
+
+        assertThat(next.state.words).containsExactly("shared", "far");
+    }
+
+    @Test
+    void aFormerLeaderContinuesAloneAtOnceAlthoughTheVotersHaveChangedSinceItsLastWrite() {
+        List<Pod> two = startTwo();
+        pods.await(two.get(0).node.transferLeadership(two.get(1).node.id()));
+        Pod third = pods.start();
+        pods.until(() -> Deployment.voters(two.get(0)) == 3);
+        pods.await(third.node.stop());
+        pass(3_000);
+
+        two.get(1).kill();
+        pass(300);
+
+        assertThat(two.get(0).leads()).isTrue();
+    }
+
+    @Test
     void aLeaderNameThatAnEarlierReleaseHasCopiedIntoALaterTermDoesNotCount() {
         Pod leader = startTwo().get(0);
         long term = leader.node.status().leadership().term();
@@ -128,7 +158,7 @@ class TwoReplicasTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .satisfiesExactly(
                         first -> assertThat(first).contains("does not continue without", "connection refused"),
-                        second -> assertThat(second).contains("failover", "4 s after their last contact"));
+                        second -> assertThat(second).contains("failover", "from the last 4 s"));
         ways.forEach(way -> way.isAway = false);
         Pod survivor = two.get(1 - dying);
         pods.until(() -> survivor.groups.size() == 2);

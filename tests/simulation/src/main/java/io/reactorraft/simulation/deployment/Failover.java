@@ -116,14 +116,16 @@ final class Failover {
 
     private long failoverMillis() {
         if (world.percent(30)) {
-            return world.between(0, WINDOW_MILLIS / 2) >> world.between(0, 4);
+            return world.percent(40) ? world.between(0, 300) : world.between(600, 2_000);
         }
         return WINDOW_MILLIS + (world.percent(60) ? 0 : world.between(0, 30_000));
     }
 
     /** The far instances stand still until the promotion. Answers may wait in their sockets, and their monotonic clocks may stop. */
     private void sleepThrough(List<Instance> far, long millis) {
-        long nanos = Stage.nanos(millis + world.between(300, 600));
+        world.longestTravel(Stage.nanos(150));
+        stage.pass(world.between(400, 1_400));
+        long nanos = Stage.nanos(millis + world.between(400, 700));
         boolean isSuspended = world.percent(30);
         far.forEach(each -> {
             if (isSuspended) {
@@ -132,7 +134,7 @@ final class Failover {
                 each.pause(nanos);
             }
         });
-        stage.pass(300);
+        stage.pass(400);
     }
 
     /** The standby may answer reads before its promotion. The near instances may be lost with their primary. */
@@ -162,12 +164,16 @@ final class Failover {
         world.tell("store", () -> "has promoted its standby");
         far.forEach(each -> store.fail(each, SimulatedStore.Fault.NONE));
         store.release();
-        List<Runnable> repairs = List.of(store::heal, scene.faults::heal);
-        int first = (int) world.between(0, 1);
         passBusily(anyDelay());
-        repairs.get(first).run();
-        passBusily(anyDelay());
-        repairs.get(1 - first).run();
+        if (world.percent(50)) {
+            scene.faults.heal();
+            passBusily(anyDelay());
+        }
+        store.heal();
+        if (world.percent(50)) {
+            passBusily(anyDelay());
+            scene.faults.heal();
+        }
         checks.expectOneLeader();
         scene.recover();
         checks.expectOneHistory();

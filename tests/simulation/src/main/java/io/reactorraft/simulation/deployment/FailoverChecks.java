@@ -94,6 +94,8 @@ final class FailoverChecks {
         overlapEndsNanos = scene.world.now() + Stage.nanos(OVERLAP_MILLIS);
         if (isWithinTheWindow) {
             stage.count(Reached.FAILOVER_WITHIN_THE_WINDOW);
+        }
+        if (isWithinTheWindow && kept.getWhole().getIdsCount() == 2) {
             mayFork = true;
             scene.checks.writes().allowFork();
             scene.checks.holders().allowFork();
@@ -138,7 +140,7 @@ final class FailoverChecks {
         }
     }
 
-    /** All instances reach each other and the store. */
+    /** All instances reach the store. */
     void expectOneLeader() {
         if (hasForked) {
             stage.count(Reached.GROUP_FORKED);
