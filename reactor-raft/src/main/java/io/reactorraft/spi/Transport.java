@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -94,9 +95,24 @@ public interface Transport {
 
     /**
      * Asks whoever answers at {@code address}, one request and one response. An error of type {@link
-     * NotSentException} says that the request never left this node; after any other it may have been carried out.
+     * NotSentException} says that the request never left this node; after any other it may have been carried out. A
+     * full connection is a reason to wait, and no error: a node takes a leader that it cannot send to for a missing leader.
      */
     Mono<ByteBuffer> request(String groupId, String address, ByteBuffer body);
+
+    /**
+     * Like {@link #request}, for requests that come in bursts. A transport may let them wait behind other requests, and has no limit on
+     * how many wait or for how long: the caller limits both, and cancels. By default the request does not wait.
+     *
+     * @param body called at most once, on any thread, when the request is about to leave. Until then it is certainly not carried out. If
+     *     the body is null, nothing is sent and the result is empty.
+     */
+    default Mono<ByteBuffer> requestInTurn(String groupId, String address, Supplier<@Nullable ByteBuffer> body) {
+        return Mono.defer(() -> {
+            ByteBuffer bytes = body.get();
+            return bytes == null ? Mono.empty() : request(groupId, address, bytes);
+        });
+    }
 
     /** Asks the group's peers anew where they stand; what they say is in a later {@link #status}. */
     default void ask(String groupId) {}

@@ -12,6 +12,7 @@ import io.reactorraft.rsocket.internal.frames.KeepAlive;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.QuietlyClosing;
+import io.reactorraft.rsocket.internal.frames.RequestQueue;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.rsocket.internal.network.HostPort;
 import io.reactorraft.rsocket.internal.network.Loops;
@@ -145,8 +146,10 @@ final class Dialler {
                             checkCertificate(
                                     connection, reply.getHello().getSelf().getId(), address);
                             // A refusal counts only from whom we know.
-                            return new WelcomedConnection(
-                                    connection, socket, handshake.accept(reply, hello, address, false), address);
+                            Handshake.Welcome welcome = handshake.accept(reply, hello, address, false);
+                            RequestQueue requests = new RequestQueue(
+                                    connection, address, config.maxConcurrentRequests(), config.maxQueuedBytes());
+                            return new WelcomedConnection(connection, socket, welcome, address, requests);
                         })
                         .flatMap(session -> handshake.isToBeGreetedAgain(session.welcome())
                                 ? greet(session, addressee, groupId, false).map(session::greeted)

@@ -355,7 +355,10 @@ final class Inbound implements SocketAcceptor, RSocket {
             return Mono.error(
                     new RejectedException("more than maxConcurrentRequests=" + limit + " requests are outstanding"));
         }
-        return Mono.defer(() -> receiver.request(payload.getData()))
+        // The place is free before the answer leaves, since the caller sends its next request as soon as it has the
+        // answer.
+        return Mono.using(
+                        () -> requests, counted -> receiver.request(payload.getData()), AtomicInteger::decrementAndGet)
                 .switchIfEmpty(Mono.error(() -> new ApplicationErrorException("no answer was given")))
                 .<Payload>handle((body, sink) -> {
                     if (body.remaining() > wiring.config().maxMessageBytes()) {
@@ -368,8 +371,7 @@ final class Inbound implements SocketAcceptor, RSocket {
                 })
                 .onErrorMap(
                         error -> !(error instanceof ApplicationErrorException),
-                        error -> new ApplicationErrorException(String.valueOf(error.getMessage()), error))
-                .doFinally(signal -> requests.decrementAndGet());
+                        error -> new ApplicationErrorException(String.valueOf(error.getMessage()), error));
     }
 
     @Override

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,11 +200,20 @@ public final class RSocketTransport implements Transport {
 
     @Override
     public Mono<ByteBuffer> request(String groupId, String address, ByteBuffer body) {
+        return requesting(requests -> requests.request(groupId, address, body));
+    }
+
+    @Override
+    public Mono<ByteBuffer> requestInTurn(String groupId, String address, Supplier<@Nullable ByteBuffer> body) {
+        return requesting(requests -> requests.requestInTurn(groupId, address, body));
+    }
+
+    private Mono<ByteBuffer> requesting(Function<Requests, Mono<ByteBuffer>> request) {
         return Mono.defer(() -> {
             StartedTransport started = running;
             return started == null
                     ? Mono.error(new NotSentException("the transport is not running"))
-                    : started.requests().request(groupId, address, body);
+                    : request.apply(started.requests());
         });
     }
 

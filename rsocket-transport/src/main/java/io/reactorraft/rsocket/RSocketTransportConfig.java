@@ -52,12 +52,15 @@ public final class RSocketTransportConfig {
         return values.maxQueuedMessages;
     }
 
-    /** Bytes of messages that may wait for one peer in each lane. 64 MiB. */
+    /** Bytes of messages that may wait for one peer in each lane, and likewise of requests other than proposals. 64 MiB. */
     public long maxQueuedBytes() {
         return values.maxQueuedBytes;
     }
 
-    /** Requests that may be outstanding on one connection, in each direction. 16,384. */
+    /**
+     * Requests that may be outstanding on one connection, in each direction. Further requests wait at their sender. Give all members the
+     * same value, since a member refuses what exceeds its own. 16,384.
+     */
     public int maxConcurrentRequests() {
         return values.maxConcurrentRequests;
     }
@@ -67,7 +70,7 @@ public final class RSocketTransportConfig {
         return values.maxConnections;
     }
 
-    /** A request without an answer by then fails, its fate unknown. 10 s. */
+    /** A request that has no answer so long after it left fails, its fate unknown. 10 s. */
     public Duration requestTimeout() {
         return values.requestTimeout;
     }

@@ -1,22 +1,25 @@
 package io.reactorraft.rsocket;
 
-import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.LateErrors;
 import io.reactorraft.rsocket.internal.frames.Purpose;
 import io.reactorraft.rsocket.internal.frames.RequestRoute;
 import io.reactorraft.spi.DialRefusedException;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.spi.Transport.Refusal;
+import io.rsocket.Payload;
 import io.rsocket.exceptions.RejectedException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
  * Sends requests to an address, over the open connection to a peer if there is one, and otherwise over a temporary
- * connection.
+ * connection. A request waits in the connection's {@code RequestQueue} while the socket is full.
  *
  * <p>What certainly never began is told apart from what may have been carried out: callers repeat only the former.
  */
@@ -24,12 +27,6 @@ final class Requests {
 
     /** Connections made for the occasion, at a time. */
     static final int MAX_OCCASIONAL_CONNECTIONS = 64;
-
-    /**
-     * Bytes that may wait on a connection before further requests are refused. Raft's messages share the connection and
-     * hold back only later, so that a flood of forwarded proposals never keeps an acknowledgement or a vote waiting.
-     */
-    static final long MAX_WAITING_BYTES = FrameConnection.CONGESTED_BYTES / 2;
 
     private final Wiring wiring;
     private final PeerLinks links;
@@ -41,11 +38,33 @@ final class Requests {
     }
 
     Mono<ByteBuffer> request(String groupId, String address, ByteBuffer body) {
-        if (body.remaining() > wiring.config().maxMessageBytes()) {
-            return notSent("the request has " + body.remaining() + " bytes, more than maxMessageBytes="
-                    + wiring.config().maxMessageBytes());
-        }
-        RequestRoute route = new RequestRoute(RequestRoute.Kind.REQUEST, groupId);
+        int bytes = body.remaining();
+        return payload(groupId, body)
+                .flatMap(payload ->
+                        over(groupId, address, session -> session.requests().ahead(bytes, ask(session, payload))));
+    }
+
+    Mono<ByteBuffer> requestInTurn(String groupId, String address, Supplier<@Nullable ByteBuffer> body) {
+        Mono<Payload> payload = Mono.defer(() -> {
+            ByteBuffer bytes = body.get();
+            return bytes == null ? Mono.empty() : payload(groupId, bytes);
+        });
+        return over(
+                groupId,
+                address,
+                session -> session.requests().inTurn(groupId, payload.flatMap(request -> ask(session, request))));
+    }
+
+    private Mono<Payload> payload(String groupId, ByteBuffer body) {
+        int limit = wiring.config().maxMessageBytes();
+        return body.remaining() > limit
+                ? notSent("the request has " + body.remaining() + " bytes, more than maxMessageBytes=" + limit)
+                : Mono.just(new RequestRoute(RequestRoute.Kind.REQUEST, groupId).payload(body));
+    }
+
+    /** Finds or makes a connection to the address, and runs the exchange over it. */
+    private Mono<ByteBuffer> over(
+            String groupId, String address, Function<WelcomedConnection, Mono<ByteBuffer>> exchange) {
         PeerLink link = links.at(address);
         WelcomedConnection session = link == null ? null : link.session();
         Refusal notYet = link == null ? null : link.awaitedStart(groupId);
@@ -55,9 +74,9 @@ final class Requests {
             return Mono.error(new NotSentException(notYet, message, new IllegalStateException(message)));
         }
         if (link == null || link.isRefused(groupId) || (session != null && !isThere(link, session, address))) {
-            return occasionally(route, address, body);
+            return occasionally(groupId, address, exchange);
         }
-        return session == null ? notSent("not connected to " + address) : ask(session, route, body);
+        return session == null ? notSent("not connected to " + address) : exchange.apply(session);
     }
 
     /**
@@ -68,15 +87,16 @@ final class Requests {
         return session.address().equals(address) || link.namedAddresses().contains(address);
     }
 
-    private Mono<ByteBuffer> occasionally(RequestRoute route, String address, ByteBuffer body) {
+    private Mono<ByteBuffer> occasionally(
+            String groupId, String address, Function<WelcomedConnection, Mono<ByteBuffer>> exchange) {
         if (occasional.incrementAndGet() > MAX_OCCASIONAL_CONNECTIONS) {
             occasional.decrementAndGet();
             return notSent("more than " + MAX_OCCASIONAL_CONNECTIONS + " connections for single requests");
         }
         return wiring.dialler()
-                .dial(address, "", Purpose.REQUESTS, route.groupId())
+                .dial(address, "", Purpose.REQUESTS, groupId)
                 .onErrorResume(error -> explained(address, error).flatMap(Mono::error))
-                .flatMap(session -> ask(session, route, body)
+                .flatMap(session -> exchange.apply(session)
                         .doFinally(signal -> session.connection().dispose()))
                 .doFinally(signal -> occasional.decrementAndGet());
     }
@@ -114,27 +134,13 @@ final class Requests {
         return new NotSentException(message, new DialRefusedException(kind, message, error));
     }
 
-    private Mono<ByteBuffer> ask(WelcomedConnection session, RequestRoute route, ByteBuffer body) {
-        FrameConnection connection = session.connection();
-        if (connection.isDisposed()) {
-            return notSent("not connected to " + session.address());
-        }
-        if (connection.backlogBytes() > MAX_WAITING_BYTES) {
-            return notSent("more than " + MAX_WAITING_BYTES + " bytes wait for " + session.address());
-        }
-        int limit = wiring.config().maxConcurrentRequests();
-        if (session.requests().incrementAndGet() > limit) {
-            session.requests().decrementAndGet();
-            return notSent("maxConcurrentRequests=" + limit + " are outstanding at " + session.address());
-        }
+    private Mono<ByteBuffer> ask(WelcomedConnection session, Payload request) {
         Duration timeout = wiring.config().requestTimeout();
-        return session.socket()
-                .requestResponse(route.payload(body))
+        return Mono.defer(() -> session.socket().requestResponse(request))
                 .timeout(timeout, wiring.loops().scheduler())
                 .map(payload -> payload.getData())
                 .switchIfEmpty(Mono.error(() -> new IllegalStateException("no answer was given")))
                 .onErrorMap(error -> inOneLine(session, error))
-                .doFinally(signal -> session.requests().decrementAndGet())
                 .contextWrite(LateErrors::ignored);
     }
 

@@ -2,23 +2,19 @@ package io.reactorraft.rsocket;
 
 import io.reactorraft.proto.Hello;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.RequestQueue;
 import io.rsocket.RSocket;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * An outbound connection whose handshake the other side has accepted.
  *
  * @param welcome what was said in the last greeting
  * @param address where the other side was reached
- * @param requests how many requests on it are outstanding
+ * @param requests the requests that wait for it
  */
 record WelcomedConnection(
-        FrameConnection connection, RSocket socket, Handshake.Welcome welcome, String address, AtomicInteger requests) {
-
-    WelcomedConnection(FrameConnection connection, RSocket socket, Handshake.Welcome welcome, String address) {
-        this(connection, socket, welcome, address, new AtomicInteger());
-    }
+        FrameConnection connection, RSocket socket, Handshake.Welcome welcome, String address, RequestQueue requests) {
 
     /** The same connection after another greeting. */
     WelcomedConnection greeted(Handshake.Welcome latest) {

@@ -46,6 +46,8 @@
  *     for each group beyond ten.
  * <li><b>Two lanes.</b> Appends have one queue. Heartbeats, votes and answers have another queue, which is sent first.
  *     Order is kept within a lane.
+ * <li><b>Requests</b> wait in a {@code RequestQueue} while the socket is full, and take turns with appends. Forwarded
+ *     proposals go after other requests, and the groups take turns.
  * <li><b>Snapshots</b> have a connection of their own. If that connection breaks, the next connection continues after
  *     the last chunk that arrived.
  * <li><b>Probes.</b> Every 4 s a member asks its peers whether they live, what time they have, and where they stand. A
@@ -60,7 +62,7 @@
  * <h2>The packages of this module</h2>
  *
  * <ul>
- * <li>{@code internal.frames}: frames and their checks, batches, chunks of snapshots, and the queue of each lane.
+ * <li>{@code internal.frames}: frames and their checks, batches, chunks of snapshots, and the queues of lanes and requests.
  * <li>{@code internal.network}: event loops, addresses, DNS and file handles.
  * <li>{@code internal.tls}: PEM files, and the reasons for a failed TLS handshake.
  * </ul>

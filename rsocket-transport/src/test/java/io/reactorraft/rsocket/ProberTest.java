@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.proto.Hello;
 import io.reactorraft.rsocket.fixtures.SocketPair;
+import io.reactorraft.rsocket.internal.frames.RequestQueue;
 import io.reactorraft.rsocket.internal.network.Loops;
 import io.reactorraft.testkit.TransportNode;
 import io.rsocket.Payload;
@@ -51,7 +52,8 @@ class ProberTest {
                 pair.near(),
                 new Asker(),
                 new Handshake.Welcome(Hello.getDefaultInstance(), Hello.getDefaultInstance(), Map.of()),
-                "far"));
+                "far",
+                new RequestQueue(pair.near(), "far", 1, 1)));
         assertThat(pair.nearIs(() -> true)).as("its loop has had its turn").isTrue();
         pair.near().sendFrame(BULK, SocketPair.frame(BULK, (byte) 99));
 
@@ -84,8 +86,12 @@ class ProberTest {
             }
         };
         Hello nobody = Hello.getDefaultInstance();
-        WelcomedConnection session =
-                new WelcomedConnection(pair.near(), peer, new Handshake.Welcome(nobody, nobody, Map.of()), "far");
+        WelcomedConnection session = new WelcomedConnection(
+                pair.near(),
+                peer,
+                new Handshake.Welcome(nobody, nobody, Map.of()),
+                "far",
+                new RequestQueue(pair.near(), "far", 1, 1));
         Prober prober = prober();
 
         Mono.fromRunnable(() -> IntStream.range(0, 1_000).forEach(group -> prober.askSoon(session)))

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.google.protobuf.ByteString;
-import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.testkit.TransportNode;
 import java.nio.ByteBuffer;
@@ -15,8 +13,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +58,7 @@ class RequestsTest {
     }
 
     @Test
-    void aRequestAboveTheLimitOfThoseOutstandingWasNotSentAndTheOthersAreAnswered() {
+    void requestsAboveTheLimitOfThoseOutstandingWait() {
         Cluster.introduce(a, b);
         Sinks.One<ByteBuffer> answer = Sinks.one();
         AtomicInteger asked = new AtomicInteger();
@@ -71,16 +67,14 @@ class RequestsTest {
             return answer.asMono().map(ByteBuffer::duplicate);
         });
         List<CompletableFuture<ByteBuffer>> outstanding = new ArrayList<>();
-        for (int i = 0; i < MAX_CONCURRENT; i++) {
+        for (int i = 0; i < 50 * MAX_CONCURRENT; i++) {
             outstanding.add(a.transport()
                     .request(TransportNode.GROUP, b.address(), ByteBuffer.allocate(1))
                     .toFuture());
         }
 
-        assertThatThrownBy(() -> a.request(b.address(), "one more"))
-                .isInstanceOf(NotSentException.class)
-                .hasMessageContaining("maxConcurrentRequests=" + MAX_CONCURRENT);
         b.await("is asked", node -> asked.get() == MAX_CONCURRENT);
+        assertThat(outstanding).noneMatch(CompletableFuture::isDone);
         answer.tryEmitValue(ByteBuffer.allocate(2));
 
         assertThat(outstanding).allSatisfy(future -> assertThat(future).succeedsWithin(Cluster.SOON));
@@ -150,44 +144,6 @@ class RequestsTest {
         assertThatThrownBy(() -> a.request(b.address(), "?"))
                 .isInstanceOf(NotSentException.class)
                 .hasMessageContaining("not connected to " + b.address());
-    }
-
-    @Test
-    void aRequestIsNotSentWhileMuchWaitsThoughMessagesStillAre() {
-        CountDownLatch stall = new CountDownLatch(1);
-        Cluster.introduce(a, b);
-        b.ear().onMessage(message -> await(stall));
-        FrameConnection connection = Cluster.connection(a, "b");
-
-        long sent = 0;
-        while (connection.backlogBytes() <= Requests.MAX_WAITING_BYTES) {
-            a.transport()
-                    .send(
-                            TransportNode.GROUP,
-                            a.append(b, ++sent).toBuilder()
-                                    .setContext(ByteString.copyFrom(new byte[50_000]))
-                                    .build());
-            CountDownLatch taken = new CountDownLatch(1);
-            connection.execute(taken::countDown);
-            await(taken); // or the lane is full before the connection has looked
-        }
-
-        assertThatThrownBy(() -> a.request(b.address(), "me too"))
-                .isInstanceOf(NotSentException.class)
-                .hasMessageContaining("more than " + Requests.MAX_WAITING_BYTES + " bytes wait for " + b.address());
-        assertThat(a.ear().unreachable()).isEmpty();
-        a.send(b, ++sent);
-        stall.countDown();
-        b.awaitHeard((int) sent);
-        assertThat(b.heardIndexes()).isSorted();
-    }
-
-    private static void await(CountDownLatch latch) {
-        try {
-            assertThat(latch.await(Cluster.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Test

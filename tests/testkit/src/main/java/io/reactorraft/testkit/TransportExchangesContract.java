@@ -42,6 +42,22 @@ abstract class TransportExchangesContract extends TransportScenery {
     }
 
     @Test
+    void aRequestInTurnIsAnsweredUnlessItHasNoBody() {
+        TransportNode a = start("a");
+        TransportNode b = start("b");
+        introduce(a, b);
+        b.ear().answering(body -> Mono.just(bytes("b heard " + text(body))));
+
+        assertThat(a.transport().requestInTurn(GROUP, b.address(), () -> null).blockOptional(SOON))
+                .isEmpty();
+        assertThat(a.transport()
+                        .requestInTurn(GROUP, b.address(), () -> bytes("one"))
+                        .map(answer -> text(answer))
+                        .block(SOON))
+                .isEqualTo("b heard one");
+    }
+
+    @Test
     void aRequestToNobodyWasNotSent() {
         TransportNode a = start("a");
         TransportNode gone = start("gone");

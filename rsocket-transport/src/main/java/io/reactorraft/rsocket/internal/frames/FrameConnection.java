@@ -86,6 +86,8 @@ public final class FrameConnection implements DuplexConnection {
     private final Map<Lane, Runnable> relieved = new EnumMap<>(Lane.class);
     private final Set<Lane> waiting = EnumSet.noneOf(Lane.class);
     private @Nullable Lane sending;
+    private @Nullable Runnable afterBacklog;
+    private long bytesBeforeTask;
 
     public FrameConnection(Connection connection, FrameGuard guard, Function<FrameConnection, KeepAlive> keepAlive) {
         this.connection = connection;
@@ -115,6 +117,13 @@ public final class FrameConnection implements DuplexConnection {
     /** What to call, on the event loop, when a lane that was told to hold back may go on. */
     void onRelief(Lane lane, Runnable relieved) {
         execute(() -> this.relieved.put(lane, relieved));
+    }
+
+    /** Runs the task once the socket has taken the frames that wait now. Event loop only, and one task at a time. */
+    void afterBacklog(Runnable task) {
+        afterBacklog = task;
+        bytesBeforeTask = waitingBytes(Lane.APPENDS);
+        drainSoon();
     }
 
     /** Runs what sends, in the lane: frames it causes before it returns go with that lane. Event loop only. */
@@ -332,6 +341,11 @@ public final class FrameConnection implements DuplexConnection {
                 relieved.getOrDefault(lane, () -> {}).run();
             }
         }
+        Runnable task = afterBacklog;
+        if (task != null && !terminated && (bytesBeforeTask <= 0 || frames.isEmpty())) {
+            afterBacklog = null;
+            execute(task); // after the lanes, so that appends get their turn
+        }
     }
 
     /** Writes while the socket takes more; answers whether anything was written. */
@@ -394,6 +408,7 @@ public final class FrameConnection implements DuplexConnection {
             urgentBytes.addAndGet(-frame.readableBytes());
         } else {
             frame = frames.poll();
+            bytesBeforeTask -= frame == null ? 0 : frame.readableBytes();
         }
         if (frame != null) {
             backlogBytes.addAndGet(-frame.readableBytes());
