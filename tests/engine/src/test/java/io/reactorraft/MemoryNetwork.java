@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ public final class MemoryNetwork {
     private final Map<String, Transport.Refusal> refusing = new HashMap<>();
     private final Map<String, Long> namings = new HashMap<>();
     private final Map<String, Set<String>> named = new HashMap<>();
+    public final Stalls stalls = new Stalls();
     public final List<String> closed = new ArrayList<>();
     private Predicate<Message> lost = message -> false;
     private long maxMessageBytes = Long.MAX_VALUE;
@@ -316,7 +318,10 @@ public final class MemoryNetwork {
                 loser.accept(body);
                 return broken();
             }
-            return node.request(body).delayElement(HOP, scheduler).flatMap(reply -> arriving(id, reply));
+            return node.request(body)
+                    .delayElement(HOP, scheduler)
+                    .delayUntil(reply -> stalls.untilAnswersPass(id))
+                    .flatMap(reply -> arriving(id, reply));
         }
 
         @Override
@@ -402,20 +407,10 @@ public final class MemoryNetwork {
                     .toList();
         }
 
-        /** Nobody knows where a peer stands that cannot be reached. */
         private PeerStatus asConnected(PeerStatus status) {
             return !cutOff.contains(id) && !cutOff.contains(status.peerId())
                     ? status
-                    : new PeerStatus(
-                            status.peerId(),
-                            false,
-                            status.since(),
-                            status.address(),
-                            status.lastFailure(),
-                            status.lastFailureAt(),
-                            null,
-                            null,
-                            null);
+                    : PeerStatuses.unreachable(status);
         }
 
         /** What peers say of whom nothing was made up. */
@@ -439,16 +434,7 @@ public final class MemoryNetwork {
 
         private PeerStatus asSeenHere(PeerStatus status) {
             Duration there = clocks.getOrDefault(status.peerId(), Duration.ZERO);
-            return new PeerStatus(
-                    status.peerId(),
-                    status.reachable(),
-                    status.since(),
-                    status.address(),
-                    status.lastFailure(),
-                    status.lastFailureAt(),
-                    status.roundTrip(),
-                    there.minus(clocks.getOrDefault(id, Duration.ZERO)),
-                    status.standing());
+            return PeerStatuses.withSkew(status, there.minus(clocks.getOrDefault(id, Duration.ZERO)));
         }
 
         @Override
@@ -488,6 +474,11 @@ public final class MemoryNetwork {
                         })
                         .flatMap(reply -> arriving(id, reply));
             }));
+        }
+
+        @Override
+        public Mono<ByteBuffer> requestInTurn(String groupId, String called, Supplier<@Nullable ByteBuffer> body) {
+            return stalls.untilThereIsRoom(called).then(Transport.super.requestInTurn(groupId, called, body));
         }
 
         @Override

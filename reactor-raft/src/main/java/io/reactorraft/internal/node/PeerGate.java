@@ -5,6 +5,7 @@ import io.reactorraft.internal.leadership.LostLeader;
 import io.reactorraft.internal.leadership.Successors;
 import io.reactorraft.internal.leadership.TieBreaker;
 import io.reactorraft.internal.peers.PeerWatch;
+import io.reactorraft.internal.proposal.PendingProposals;
 import io.reactorraft.internal.snapshot.SnapshotTransfers;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.Message;
@@ -32,6 +33,7 @@ final class PeerGate implements Transport.Receiver {
     private final PeerWatch peers;
     private final Successors successors;
     private final SnapshotTransfers transfers;
+    private final PendingProposals<?> proposals;
     private final PeerRequests<?> requests;
 
     PeerGate(
@@ -45,6 +47,7 @@ final class PeerGate implements Transport.Receiver {
         this.peers = parts.peers();
         this.successors = parts.handover().successors();
         this.transfers = parts.snapshots().transfers();
+        this.proposals = parts.proposals();
         this.filter = filter;
         this.lostLeader = lostLeader;
         this.tieBreaker = tieBreaker;
@@ -60,6 +63,8 @@ final class PeerGate implements Transport.Receiver {
         }
         if (isAnswer) {
             successors.heard(message);
+        } else if (message.getType() == MessageType.MSG_HEARTBEAT) {
+            proposals.heard(message.getFrom());
         }
         Message taken = message.getType() == MessageType.MSG_SNAPSHOT ? transfers.localized(message) : message;
         if (taken == null || !filter.mayReceive(taken)) {

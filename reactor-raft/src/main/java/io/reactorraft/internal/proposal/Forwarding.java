@@ -13,16 +13,14 @@ import io.reactorraft.proto.ForwardReply;
 import io.reactorraft.proto.ForwardRequest;
 import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.PayloadList;
-import io.reactorraft.spi.Transport.NotSentException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands proposals to the leader, by request and response, and reads and writes the answers. The member that is asked never passes a
+ * Writes the requests that hand proposals to the leader, and reads and writes the answers. The member that is asked never passes a
  * proposal on, so that none is applied twice or runs in circles.
  */
 public final class Forwarding<R> {
@@ -41,30 +39,12 @@ public final class Forwarding<R> {
         this.machines = machines;
     }
 
-    /** Asks {@code leader}. The proposal gets its outcome, or {@code notTaken} gets it back if it was certainly not appended. */
-    void forward(PendingProposal<R> proposal, Member leader, Consumer<PendingProposal<R>> notTaken) {
-        if (!proposal.markAppended()) {
-            return;
-        }
+    /** The request that hands the proposal over, with the time that it has left now. Any thread. */
+    ByteBuffer request(PendingProposal<R> proposal) {
         ForwardRequest.Builder request = withDrafts(ForwardRequest.newBuilder(), proposal.drafts())
                 .putAllTrace(proposal.carrier())
                 .setTimeoutMillis(TimeUnit.NANOSECONDS.toMillis(proposal.remainingNanos(node.nanoTime())));
-        node.services()
-                .transport()
-                .request(node.groupId(), leader.address(), PeerCalls.bytes(node, request))
-                .subscribe(
-                        // the signal thread decodes the result, so that no socket waits for it
-                        reply -> node.signals().post(() -> settle(proposal, reply, notTaken)),
-                        error -> {
-                            if (error instanceof NotSentException) {
-                                notTaken.accept(proposal);
-                            } else {
-                                proposal.fail(new RaftException.OutcomeUnknown(
-                                        "the connection to the leader " + leader.id()
-                                                + " failed; it may still be applied",
-                                        error));
-                            }
-                        });
+        return PeerCalls.bytes(node, request);
     }
 
     private static ForwardRequest.Builder withDrafts(ForwardRequest.Builder request, List<Payload> drafts) {
@@ -73,7 +53,8 @@ public final class Forwarding<R> {
                 : request.setProposeAll(PayloadList.newBuilder().addAllPayloads(drafts));
     }
 
-    private void settle(PendingProposal<R> proposal, ByteBuffer bytes, Consumer<PendingProposal<R>> notTaken) {
+    /** Gives the proposal the outcome in the leader's answer, or runs {@code notTaken} if it was certainly not appended. */
+    void settle(PendingProposal<R> proposal, ByteBuffer bytes, Runnable notTaken) {
         try {
             ForwardReply reply = ForwardReply.parseFrom(bytes);
             if (proposal.drafts().size() > 1) {
@@ -88,7 +69,7 @@ public final class Forwarding<R> {
                 // answered for all
                 case NOT_LEADER, STOPPED -> {
                     proposal.leaderStopped(reply.getOutcome() == ForwardReply.Outcome.STOPPED ? reply.getReason() : "");
-                    notTaken.accept(proposal);
+                    notTaken.run();
                 }
                 case OVERLOADED, DISK_FULL, REJECTED, EXPIRED, UNKNOWN, UNRECOGNIZED ->
                     proposal.fail(failure(reply, members));

@@ -20,11 +20,9 @@ import io.reactorraft.proto.Payload;
 import io.reactorraft.spi.Metric;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -36,7 +34,7 @@ import reactor.util.concurrent.Queues;
  *
  * <pre>
  *   submit ─▶ incoming ─┬─ this node leads ─▶ one batch into the core; then they are {@link AppendedProposals}
- *                       ├─ another leads ───▶ forwarded, one hop
+ *                       ├─ another leads ───▶ {@link OutgoingProposals}, one hop
  *                       └─ nobody does ─────▶ parked, for two election timeouts at most
  * </pre>
  *
@@ -71,10 +69,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     private final Queue<PendingProposal<R>> incoming =
             Queues.<PendingProposal<R>>unboundedMultiproducer().get();
     private final ArrayDeque<PendingProposal<R>> parked = new ArrayDeque<>();
-    private final Set<PendingProposal<R>> forwarded = new LinkedHashSet<>();
-
-    /** All that other threads may know of {@link #forwarded}: whether some of them may still wait for their answers. */
-    private volatile boolean awaitsAnswers;
+    private final OutgoingProposals<R> outgoing;
 
     private volatile @Nullable RaftException refusal;
     private volatile boolean hasEnded;
@@ -92,6 +87,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         HostShare share = node.share();
         this.budget = new ProposalBudget(node.config(), share == null ? null : share.proposals());
         this.forwarding = new Forwarding<>(node, members, applier.machines());
+        this.outgoing = new OutgoingProposals<>(node, forwarding, this::park);
         this.entryLimit = new EntryLimit(node.settings(), node.services());
         this.rules = new KnownRules(node, members, applier::view);
         this.skips = new SkipCheck(node, members);
@@ -155,6 +151,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     @Override
     public boolean take(RawNode core) {
         noticeHalt();
+        outgoing.follow(core.leaderId(), incoming::add);
         RaftException ended = refusal;
         if (ended != null && !(core.role() == RaftRole.LEADER && servesOthersWhileStopping())) {
             refuseWaiting(ended);
@@ -371,20 +368,17 @@ public final class PendingProposals<R> implements RunLoop.Turn {
                 awaitPart(proposal);
                 return;
             }
-            forwarded.add(proposal);
-            awaitsAnswers = true;
-            forwarding.forward(proposal, leader, this::tryAgain);
+            outgoing.send(proposal, leader);
         }
     }
 
-    /** The member that was asked did certainly not append it. Any thread. */
-    private void tryAgain(PendingProposal<R> proposal) {
-        node.loop().post(core -> park(proposal));
+    /** The peer has sent a heartbeat, so it is not frozen and will answer what it was handed. Any thread. */
+    public void heard(String peerId) {
+        outgoing.heard(peerId);
     }
 
     /** It is tried again at the next tick or with the next leader, unless there has been no leader for too long. */
     private void park(PendingProposal<R> proposal) {
-        forwarded.remove(proposal);
         proposal.markNotAppended();
         String stopped = proposal.leaderStopped();
         String why = stopped.isEmpty()
@@ -411,9 +405,9 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         parked.clear();
     }
 
-    /** Whether some are parked. */
+    /** Whether some are parked, or wait for a former leader. */
     public boolean awaitsTick() {
-        return !parked.isEmpty();
+        return !parked.isEmpty() || outgoing.awaitsTick();
     }
 
     /** Once a tick: parked proposals are tried again, late ones told. */
@@ -421,9 +415,7 @@ public final class PendingProposals<R> implements RunLoop.Turn {
         firstCommands.listen();
         long now = node.nanoTime();
         appended.tick(now);
-        forwarded.forEach(proposal -> proposal.failIfLate(now));
-        forwarded.removeIf(PendingProposal::isDone);
-        awaitsAnswers = !forwarded.isEmpty();
+        outgoing.tick(now);
         unpark();
         node.record(Metric.PROPOSALS_PENDING, budget.count());
     }
@@ -466,15 +458,13 @@ public final class PendingProposals<R> implements RunLoop.Turn {
     public void end(RaftException ended) {
         hasEnded = true;
         refuseWaiting(ended);
-        forwarded.forEach(each -> each.fail(new RaftException.OutcomeUnknown(
-                "the node stopped before the leader answered; it may still be applied")));
+        outgoing.end(ended);
         appended.end();
-        forwarded.clear();
     }
 
     /** Whether no proposal is under way any more, as of the latest tick. Any thread. */
     public boolean drained() {
-        return appended.isEmpty() && !awaitsAnswers;
+        return appended.isEmpty() && outgoing.isEmpty();
     }
 
     private void refuse(PendingProposal<R> proposal, RaftException why) {

@@ -4,11 +4,12 @@
  *
  * <p>Begin with {@code Proposer}, which the API calls, and {@code PendingProposals}, which the loop calls.
  *
- * <p><b>Threads.</b> A command is encoded on the caller's thread, and appended or forwarded on the loop.
+ * <p><b>Threads.</b> A command is encoded on the caller's thread, and appended or forwarded on the loop. The transport's
+ * thread writes the request that forwards it.
  *
  * <p><b>Forwarding.</b> A follower forwards a proposal by request and response. The follower tries again only if the
- * request certainly was not carried out. Otherwise the outcome is unknown. See {@code Forwarding}, and
- * {@code ForwardedProposals} on the leader.
+ * request certainly was not carried out. Otherwise the outcome is unknown. A proposal waits while the connection is
+ * full. See {@code OutgoingProposals} and {@code Forwarding}, and {@code ForwardedProposals} on the leader.
  *
  * <p><b>A stream is appended in pieces</b> of up to 256 commands, each as a whole or not at all. The next piece follows
  * when the last piece is applied. Otherwise a later command could be applied although an earlier command was refused.
