@@ -70,9 +70,12 @@ public final class Calls {
     public <T> Mono<T> inTurn(Call.Effect effect, int bytes, BiFunction<Connection, Call, Mono<T>> attempt) {
         return Mono.defer(() -> {
             Call call = new Call(effect);
-            AtomicBoolean admitted = new AtomicBoolean();
-            Mono<T> tries = tries(call, attempt).doFirst(() -> admitted.set(true));
-            return limited(call, admission.admit(bytes, tries), admitted::get)
+            // A request that spent most of its time in this client's queue says nothing about the server.
+            long halfTime = loop.now(TimeUnit.NANOSECONDS) + timeout.toNanos() / 2;
+            AtomicBoolean beganInTime = new AtomicBoolean();
+            Mono<T> tries =
+                    tries(call, attempt).doFirst(() -> beganInTime.set(loop.now(TimeUnit.NANOSECONDS) - halfTime < 0));
+            return limited(call, admission.admit(bytes, tries), beganInTime::get)
                     .materialize()
                     .flatMap(outcome -> Mono.just(outcome)
                             .publishOn(callbacks)
@@ -96,8 +99,8 @@ public final class Calls {
         });
     }
 
-    private <T> Mono<T> limited(Call call, Mono<T> tries, BooleanSupplier admitted) {
-        return tries.timeout(timeout, Mono.error(() -> late(call, admitted.getAsBoolean())), loop)
+    private <T> Mono<T> limited(Call call, Mono<T> tries, BooleanSupplier beganInTime) {
+        return tries.timeout(timeout, Mono.error(() -> late(call, beganInTime.getAsBoolean())), loop)
                 .onErrorMap(call::conclude)
                 .as(Calls::eager);
     }
@@ -107,7 +110,7 @@ public final class Calls {
         return request.flatMapMany(Mono::just).singleOrEmpty();
     }
 
-    private Throwable late(Call call, boolean admitted) {
+    private Throwable late(Call call, boolean beganInTime) {
         String within = " within " + timeout.toMillis() + " ms";
         ClientStatus status = connections.status();
         Failure last = call.lastFailure();
@@ -118,9 +121,10 @@ public final class Calls {
         if (last != null) {
             return last;
         }
-        return admitted
+        return beganInTime
                 ? Failure.unreachable("the server at " + status.server() + " did not answer" + within)
-                : Failure.busy("the request did not get its turn" + within + ", behind this client's other requests");
+                : Failure.busy("the request was not answered" + within
+                        + ", and spent most of that time behind this client's other requests");
     }
 
     private <T> Mono<T> tries(Call call, BiFunction<Connection, Call, Mono<T>> attempt) {

@@ -47,6 +47,28 @@ class AdmissionTest {
     }
 
     @Test
+    void aReadWhoseTurnCameLateIsOverloadedAndDoesNotMissALeader() {
+        ScriptedCluster cluster = new ScriptedCluster();
+        cluster.on("kv.get", List.of(Flux.never()));
+        Keys<String> keys = cluster.client("s1:1").keys(Codec.utf8());
+        List<CompletableFuture<KeyValue<String>>> reads = IntStream.rangeClosed(0, Admission.UNDER_WAY.requests())
+                .mapToObj(each -> keys.get("key" + each).toFuture())
+                .toList();
+
+        cluster.pass(Duration.ofSeconds(9));
+        reads.get(0).cancel(true);
+        assertThat(cluster.sent("kv.get")).hasSameSizeAs(reads);
+        cluster.pass(Duration.ofSeconds(1));
+
+        assertThat(failure(reads.get(1)))
+                .isInstanceOf(RaftException.NotLeader.class)
+                .hasMessageContaining("did not answer");
+        assertThat(failure(reads.get(reads.size() - 1)))
+                .isInstanceOf(RaftException.Overloaded.class)
+                .hasMessageContaining("behind this client's other requests");
+    }
+
+    @Test
     void largeRequestsWaitOrAreRefusedByTheirBytes() {
         Admission admission = new Admission(Schedulers.immediate(), Admission.UNDER_WAY, Admission.ALL);
         AtomicInteger begun = new AtomicInteger();
