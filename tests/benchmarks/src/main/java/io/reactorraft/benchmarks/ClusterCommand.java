@@ -3,13 +3,16 @@ package io.reactorraft.benchmarks;
 import io.reactorraft.benchmarks.accounts.DiskMood;
 import io.reactorraft.benchmarks.load.ResultLine;
 import io.reactorraft.benchmarks.processes.RunScope;
+import io.reactorraft.benchmarks.results.Ratios;
 import io.reactorraft.benchmarks.results.ResultTable;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,6 +31,9 @@ import picocli.CommandLine.Option;
             ""
         })
 final class ClusterCommand implements Callable<Integer> {
+    private static final String LEADER = "leader";
+    private static final String FOLLOWER = "follower";
+    private static final String BOTH = "both";
 
     @Mixin
     private ClusterOptions options = new ClusterOptions();
@@ -49,10 +55,18 @@ final class ClusterCommand implements Callable<Integer> {
 
     @Option(
             names = "--on",
-            paramLabel = "leader|follower",
+            paramLabel = "leader|follower|both",
             defaultValue = "leader",
-            description = "Where the load begins (default: ${DEFAULT-VALUE}).")
+            description = "Where the load begins (default: ${DEFAULT-VALUE}). With both, the leader and a follower "
+                    + "take turns, and their rates are compared.")
     private String place = "";
+
+    @Option(
+            names = "--turns",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "How often each level is measured on one cluster (default: ${DEFAULT-VALUE}).")
+    private int turns;
 
     @Option(
             names = "--warm",
@@ -101,13 +115,28 @@ final class ClusterCommand implements Callable<Integer> {
         List<ResultLine> lines = ResultTable.medians(measured);
         out.println();
         out.println(ResultTable.of(lines));
+        if (place.equals(BOTH)) {
+            Arrays.stream(levels).forEach(level -> out.println(comparison(measured, level)));
+        }
         ResultTable.remarks(measured).forEach(remark -> out.println("note: " + remark));
         return 0;
+    }
+
+    private static String comparison(List<ResultLine> measured, int level) {
+        Map<String, List<ResultLine>> byPlace = measured.stream()
+                .filter(line -> line.number("conc") == level)
+                .collect(Collectors.groupingBy(line -> line.text("peer")));
+        return "follower : leader at " + level + " in flight: ops/s "
+                + Ratios.of(
+                        byPlace.getOrDefault(FOLLOWER, List.of()),
+                        byPlace.getOrDefault(LEADER, List.of()),
+                        "opsPerSec");
     }
 
     private LoadShape validated() {
         options.validate();
         options.require(rounds >= 1 && rounds <= 99, "--rounds must be 1 to 99, got " + rounds);
+        options.require(turns >= 1 && turns <= 1000, "--turns must be 1 to 1000, got " + turns);
         for (int level : levels) {
             options.require(
                     level >= 1 && level <= ClusterOptions.MAX_IN_FLIGHT,
@@ -120,9 +149,9 @@ final class ClusterCommand implements Callable<Integer> {
         options.require(warm >= 0 && warm <= 3600, "--warm must be 0 to 3600 seconds, got " + warm);
         options.require(settle >= 0 && settle <= 3600, "--settle must be 0 to 3600 seconds, got " + settle);
         options.require(seconds > 0 && seconds <= 3600, "--seconds must be up to 3600, got " + seconds);
-        options.require(List.of("leader", "follower").contains(place), "--on must be leader or follower, got " + place);
-        return new LoadShape(
-                Operation.of(operation), place.equals("follower"), duration(warm), duration(settle), duration(seconds));
+        options.require(
+                List.of(LEADER, FOLLOWER, BOTH).contains(place), "--on must be leader, follower or both, got " + place);
+        return new LoadShape(Operation.of(operation), duration(warm), duration(settle), duration(seconds));
     }
 
     /** All levels on one fresh cluster, warmed up once. */
@@ -132,7 +161,14 @@ final class ClusterCommand implements Callable<Integer> {
             ClusterRun run = run(shape, plan, scope);
             List<ResultLine> lines = new ArrayList<>();
             for (int level : levels) {
-                lines.add(told(run.level(level)));
+                for (int turn = 0; turn < turns; turn++) {
+                    if (place.equals(BOTH)) {
+                        lines.add(told(run.level(level, false).with("peer", LEADER)));
+                        lines.add(told(run.level(level, true).with("peer", FOLLOWER)));
+                    } else {
+                        lines.add(told(run.level(level, place.equals(FOLLOWER))));
+                    }
+                }
             }
             return lines;
         }

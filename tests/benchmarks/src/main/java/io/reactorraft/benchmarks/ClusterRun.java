@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -29,7 +31,7 @@ final class ClusterRun {
     private final LoadShape shape;
     private final double syncMedianMicros;
     private final Consumer<String> progress;
-    private boolean warm;
+    private final Set<String> warm = new HashSet<>();
 
     /** @param progress is told, in words, what is being done */
     ClusterRun(
@@ -45,14 +47,13 @@ final class ClusterRun {
         this.progress = progress;
     }
 
-    /** One level; before the first, the cluster is warmed up. */
-    ResultLine level(int inFlight) throws InterruptedException {
-        NodeProcess loaded = shape.atFollower() ? cluster.follower() : cluster.leader();
+    /** One level, at a follower or at the leader. A member is warmed up before its first level. */
+    ResultLine level(int inFlight, boolean atFollower) throws InterruptedException {
+        NodeProcess loaded = atFollower ? cluster.follower() : cluster.leader();
         try {
-            if (!warm) {
+            if (warm.add(loaded.name())) {
                 progress.accept(loaded.name() + " warms up for " + LoadShape.seconds(shape.warm()) + " s");
                 warmUp(loaded);
-                warm = true;
             }
             return measure(loaded, inFlight);
         } catch (BenchmarkException failed) {

@@ -5,12 +5,11 @@ import java.time.Duration;
 /**
  * What every level of a run has in common.
  *
- * @param atFollower whether a follower is loaded, not the leader
  * @param warm load at 64 in flight before a cluster's first level
  * @param settle load at the level's own concurrency before the window
  * @param window what is measured
  */
-record LoadShape(Operation operation, boolean atFollower, Duration warm, Duration settle, Duration window) {
+record LoadShape(Operation operation, Duration warm, Duration settle, Duration window) {
 
     /** Proposals in flight while a cluster warms up. */
     static final int WARM_IN_FLIGHT = 64;

@@ -29,7 +29,8 @@ class CommandsTest {
             cluster --in-flight 1,16385        | --in-flight must be 1 to 16384, got 16385
             cluster --op append                | --op must be write, read or leaseread, got append
             cluster --op leaseread             | --op leaseread needs --leases
-            cluster --on nobody                | --on must be leader or follower, got nobody
+            cluster --on nobody                | --on must be leader, follower or both, got nobody
+            cluster --turns 0                  | --turns must be 1 to 1000, got 0
             cluster --nodes 0                  | --nodes must be 1 to 9, got 0
             cluster --nodes 10                 | --nodes must be 1 to 9, got 10
             cluster --size 0                   | --size must be 1 to 1572864, got 0

@@ -44,6 +44,15 @@ class RealClusterTest {
     }
 
     @Test
+    @FullCampaign
+    void aFollowerIsComparedWithTheLeader() {
+        run("cluster --on both --size 65536 --in-flight 64 --warm 0 --settle 0 --seconds 2".split(" ", -1));
+
+        assertThat(resultLines()).extracting(line -> line.text("peer")).containsExactly("leader", "follower");
+        assertThat(said()).contains("\nfollower : leader at 64 in flight: ops/s ");
+    }
+
+    @Test
     void locksAreMeasuredInTurns() {
         run("compare", "locks", "--contenders", "reactor-raft", "--warm", "0", "--turns", "1");
 
