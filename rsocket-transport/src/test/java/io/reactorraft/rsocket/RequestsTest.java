@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.protobuf.ByteString;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
+import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.RequestQueue;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.testkit.TransportNode;
 import java.nio.ByteBuffer;
@@ -14,7 +19,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -184,5 +192,183 @@ class RequestsTest {
         b.ear().answering(Mono::just);
 
         assertThat(a.request(b.address(), "echo").remaining()).isEqualTo(4);
+    }
+
+    /** A burst of requests to a peer that reads nothing until the test lets it. */
+    @Nested
+    class WhileTheSocketIsFull {
+        /** Together, the requests have more bytes than the kernel's buffers hold. */
+        private static final int REQUESTS = 1_024;
+
+        private static final int BYTES = 64 << 10;
+        private static final int LAST = REQUESTS - 1;
+
+        private final Cluster patient = new Cluster();
+        private final TransportNode sender = patient.start("a");
+        private final TransportNode reader = patient.start("b");
+        private final CompletableFuture<Void> reads = new CompletableFuture<>();
+        private final List<Object> arrived = new CopyOnWriteArrayList<>();
+        private final AtomicInteger made = new AtomicInteger();
+        private List<CompletableFuture<ByteBuffer>> burst = List.of();
+
+        @BeforeEach
+        void fillTheSocket() {
+            Cluster.introduce(sender, reader);
+            CompletableFuture<Void> stalled = new CompletableFuture<>();
+            reader.ear().onMessage(message -> {
+                if (stalled.complete(null)) {
+                    reads.join();
+                } else {
+                    arrived.add(message.getType());
+                }
+            });
+            reader.ear().answering(body -> {
+                arrived.add(body.getInt());
+                return Mono.just(ByteBuffer.allocate(1));
+            });
+            sender.transport().send(TransportNode.GROUP, heartbeat());
+            assertThat(stalled).succeedsWithin(Cluster.SOON);
+            burst = IntStream.range(0, REQUESTS)
+                    .mapToObj(number -> sender.transport()
+                            .requestInTurn(TransportNode.GROUP, reader.address(), () -> {
+                                made.incrementAndGet();
+                                return body(number);
+                            })
+                            .toFuture())
+                    .toList();
+            CompletableFuture<Void> hasBegun = new CompletableFuture<>();
+            Cluster.connection(sender, "b").execute(() -> hasBegun.complete(null));
+            assertThat(hasBegun).succeedsWithin(Cluster.SOON);
+        }
+
+        @AfterEach
+        void closeBoth() {
+            reads.complete(null);
+            patient.close();
+        }
+
+        private Message heartbeat() {
+            return sender.append(reader, 1).toBuilder()
+                    .setType(MessageType.MSG_HEARTBEAT)
+                    .build();
+        }
+
+        private static ByteBuffer body(int number) {
+            return ByteBuffer.allocate(BYTES).putInt(0, number);
+        }
+
+        @Test
+        void requestsWaitWithoutTheirBodiesAndArriveInOrder() {
+            assertThat(burst).noneMatch(CompletableFuture::isDone);
+            assertThat(made).hasValueLessThan(REQUESTS);
+            assertThat(Cluster.connection(sender, "b").backlogBytes())
+                    .isLessThan(RequestQueue.PORTION_BYTES + 2 * BYTES);
+
+            readAll();
+
+            assertThat(arrived)
+                    .containsExactlyElementsOf(
+                            IntStream.range(0, REQUESTS).boxed().toList());
+        }
+
+        @Test
+        void heartbeatsAppendsAndOtherCallsOvertakeTheBurst() {
+            sender.transport().send(TransportNode.GROUP, heartbeat());
+            sender.send(reader, 2);
+            CompletableFuture<ByteBuffer> call = sender.transport()
+                    .request(TransportNode.GROUP, reader.address(), body(-1))
+                    .toFuture();
+
+            readAll();
+
+            assertThat(call).succeedsWithin(Cluster.SOON);
+            assertThat(arrived.subList(0, arrived.indexOf(LAST)))
+                    .contains(MessageType.MSG_HEARTBEAT, MessageType.MSG_APPEND, -1);
+            assertThat(sender.ear().unreachable()).isEmpty();
+        }
+
+        @Test
+        void aBurstOfAppendsTakesTurnsWithTheRequests() {
+            ByteString bulk = ByteString.copyFrom(new byte[BYTES / 2]);
+            for (int index = 1; index <= REQUESTS; index++) {
+                sender.transport()
+                        .send(
+                                TransportNode.GROUP,
+                                sender.append(reader, index).toBuilder()
+                                        .setContext(bulk)
+                                        .build());
+            }
+
+            readAll();
+            reader.awaitHeard(REQUESTS);
+
+            List<Object> amongAppends = arrived.subList(
+                    arrived.indexOf(MessageType.MSG_APPEND), arrived.lastIndexOf(MessageType.MSG_APPEND));
+            assertThat(amongAppends).filteredOn(Integer.class::isInstance).hasSizeGreaterThan(REQUESTS / 16);
+        }
+
+        @Test
+        void anotherGroupDoesNotWaitForTheWholeBurst() {
+            AtomicInteger madeBefore = new AtomicInteger(REQUESTS);
+            var unused = sender.transport()
+                    .requestInTurn("other", reader.address(), () -> {
+                        madeBefore.set(made.get());
+                        return null;
+                    })
+                    .toFuture();
+
+            readAll();
+
+            assertThat(madeBefore).hasValueLessThan(REQUESTS);
+        }
+
+        @Test
+        void aRequestThatIsCancelledWhileItWaitsIsNeverMade() {
+            burst.get(LAST - 1).cancel(true);
+            reads.complete(null);
+
+            assertThat(burst.get(LAST)).succeedsWithin(Cluster.SOON);
+            assertThat(arrived).doesNotContain(LAST - 1);
+            assertThat(made).hasValue(REQUESTS - 1);
+        }
+
+        @Test
+        void whenTheConnectionBreaksOnlyRequestsThatHaveLeftAreInDoubt() {
+            FrameConnection connection = Cluster.connection(sender, "b");
+            connection.fail(new IllegalStateException("broken"));
+
+            List<Throwable> failures = burst.stream()
+                    .map(request -> request.handle((answer, failure) -> failure).join())
+                    .toList();
+
+            assertThat(failures.subList(0, made.get())).hasOnlyElementsOfType(Requests.UnansweredException.class);
+            assertThat(failures.subList(made.get(), REQUESTS))
+                    .isNotEmpty()
+                    .hasOnlyElementsOfType(NotSentException.class);
+        }
+
+        @Test
+        void requestsThatWaitWithTheirBodiesAreLimitedByTheirBytes() {
+            ByteBuffer large = ByteBuffer.allocate(Cluster.PATIENT.maxMessageBytes());
+            long fit = Cluster.PATIENT.maxQueuedBytes() / large.remaining();
+            CompletableFuture<ByteBuffer> last = new CompletableFuture<>();
+            for (int i = 0; i < fit + 4 && !last.isDone(); i++) { // the kernel may still take some
+                last = sender.transport()
+                        .request(TransportNode.GROUP, reader.address(), large)
+                        .toFuture();
+            }
+
+            assertThat(last)
+                    .failsWithin(Cluster.SOON)
+                    .withThrowableThat()
+                    .havingCause()
+                    .isInstanceOf(NotSentException.class)
+                    .withMessageContaining("maxQueuedBytes");
+        }
+
+        private void readAll() {
+            reads.complete(null);
+            assertThat(burst).allSatisfy(request -> assertThat(request).succeedsWithin(Cluster.SOON));
+        }
     }
 }

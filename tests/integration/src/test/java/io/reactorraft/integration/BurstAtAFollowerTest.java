@@ -16,7 +16,9 @@ import reactor.core.publisher.Mono;
 /** A follower is given far more at once than its socket takes, over real connections. */
 class BurstAtAFollowerTest {
     private static final int COMMANDS = 256;
-    private static final String ROW = "key=" + "v".repeat(64 << 10);
+
+    /** The small segments of these nodes hold no entry of 64 KiB. */
+    private static final String ROW = "key=" + "v".repeat(60 << 10);
 
     @TempDir
     Path directory;
