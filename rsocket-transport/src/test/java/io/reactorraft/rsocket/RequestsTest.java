@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.proto.Message;
+import io.reactorraft.proto.MessageType;
 import io.reactorraft.rsocket.internal.frames.FrameConnection;
+import io.reactorraft.rsocket.internal.frames.RequestQueue;
 import io.reactorraft.spi.Transport.NotSentException;
 import io.reactorraft.testkit.TransportNode;
 import java.nio.ByteBuffer;
@@ -15,10 +18,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -62,7 +66,7 @@ class RequestsTest {
     }
 
     @Test
-    void aRequestAboveTheLimitOfThoseOutstandingWasNotSentAndTheOthersAreAnswered() {
+    void requestsAboveTheLimitOfThoseOutstandingWait() {
         Cluster.introduce(a, b);
         Sinks.One<ByteBuffer> answer = Sinks.one();
         AtomicInteger asked = new AtomicInteger();
@@ -71,16 +75,14 @@ class RequestsTest {
             return answer.asMono().map(ByteBuffer::duplicate);
         });
         List<CompletableFuture<ByteBuffer>> outstanding = new ArrayList<>();
-        for (int i = 0; i < MAX_CONCURRENT; i++) {
+        for (int i = 0; i < 50 * MAX_CONCURRENT; i++) {
             outstanding.add(a.transport()
                     .request(TransportNode.GROUP, b.address(), ByteBuffer.allocate(1))
                     .toFuture());
         }
 
-        assertThatThrownBy(() -> a.request(b.address(), "one more"))
-                .isInstanceOf(NotSentException.class)
-                .hasMessageContaining("maxConcurrentRequests=" + MAX_CONCURRENT);
         b.await("is asked", node -> asked.get() == MAX_CONCURRENT);
+        assertThat(outstanding).noneMatch(CompletableFuture::isDone);
         answer.tryEmitValue(ByteBuffer.allocate(2));
 
         assertThat(outstanding).allSatisfy(future -> assertThat(future).succeedsWithin(Cluster.SOON));
@@ -153,44 +155,6 @@ class RequestsTest {
     }
 
     @Test
-    void aRequestIsNotSentWhileMuchWaitsThoughMessagesStillAre() {
-        CountDownLatch stall = new CountDownLatch(1);
-        Cluster.introduce(a, b);
-        b.ear().onMessage(message -> await(stall));
-        FrameConnection connection = Cluster.connection(a, "b");
-
-        long sent = 0;
-        while (connection.backlogBytes() <= Requests.MAX_WAITING_BYTES) {
-            a.transport()
-                    .send(
-                            TransportNode.GROUP,
-                            a.append(b, ++sent).toBuilder()
-                                    .setContext(ByteString.copyFrom(new byte[50_000]))
-                                    .build());
-            CountDownLatch taken = new CountDownLatch(1);
-            connection.execute(taken::countDown);
-            await(taken); // or the lane is full before the connection has looked
-        }
-
-        assertThatThrownBy(() -> a.request(b.address(), "me too"))
-                .isInstanceOf(NotSentException.class)
-                .hasMessageContaining("more than " + Requests.MAX_WAITING_BYTES + " bytes wait for " + b.address());
-        assertThat(a.ear().unreachable()).isEmpty();
-        a.send(b, ++sent);
-        stall.countDown();
-        b.awaitHeard((int) sent);
-        assertThat(b.heardIndexes()).isSorted();
-    }
-
-    private static void await(CountDownLatch latch) {
-        try {
-            assertThat(latch.await(Cluster.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    @Test
     void requestsToStrangersAreLimitedInNumber() {
         TransportNode c = cluster.start("c");
         b.ear().answering(body -> Mono.never());
@@ -228,5 +192,183 @@ class RequestsTest {
         b.ear().answering(Mono::just);
 
         assertThat(a.request(b.address(), "echo").remaining()).isEqualTo(4);
+    }
+
+    /** A burst of requests to a peer that reads nothing until the test lets it. */
+    @Nested
+    class WhileTheSocketIsFull {
+        /** Together, the requests have more bytes than the kernel's buffers hold. */
+        private static final int REQUESTS = 1_024;
+
+        private static final int BYTES = 64 << 10;
+        private static final int LAST = REQUESTS - 1;
+
+        private final Cluster patient = new Cluster();
+        private final TransportNode sender = patient.start("a");
+        private final TransportNode reader = patient.start("b");
+        private final CompletableFuture<Void> reads = new CompletableFuture<>();
+        private final List<Object> arrived = new CopyOnWriteArrayList<>();
+        private final AtomicInteger made = new AtomicInteger();
+        private List<CompletableFuture<ByteBuffer>> burst = List.of();
+
+        @BeforeEach
+        void fillTheSocket() {
+            Cluster.introduce(sender, reader);
+            CompletableFuture<Void> stalled = new CompletableFuture<>();
+            reader.ear().onMessage(message -> {
+                if (stalled.complete(null)) {
+                    reads.join();
+                } else {
+                    arrived.add(message.getType());
+                }
+            });
+            reader.ear().answering(body -> {
+                arrived.add(body.getInt());
+                return Mono.just(ByteBuffer.allocate(1));
+            });
+            sender.transport().send(TransportNode.GROUP, heartbeat());
+            assertThat(stalled).succeedsWithin(Cluster.SOON);
+            burst = IntStream.range(0, REQUESTS)
+                    .mapToObj(number -> sender.transport()
+                            .requestInTurn(TransportNode.GROUP, reader.address(), () -> {
+                                made.incrementAndGet();
+                                return body(number);
+                            })
+                            .toFuture())
+                    .toList();
+            CompletableFuture<Void> hasBegun = new CompletableFuture<>();
+            Cluster.connection(sender, "b").execute(() -> hasBegun.complete(null));
+            assertThat(hasBegun).succeedsWithin(Cluster.SOON);
+        }
+
+        @AfterEach
+        void closeBoth() {
+            reads.complete(null);
+            patient.close();
+        }
+
+        private Message heartbeat() {
+            return sender.append(reader, 1).toBuilder()
+                    .setType(MessageType.MSG_HEARTBEAT)
+                    .build();
+        }
+
+        private static ByteBuffer body(int number) {
+            return ByteBuffer.allocate(BYTES).putInt(0, number);
+        }
+
+        @Test
+        void requestsWaitWithoutTheirBodiesAndArriveInOrder() {
+            assertThat(burst).noneMatch(CompletableFuture::isDone);
+            assertThat(made).hasValueLessThan(REQUESTS);
+            assertThat(Cluster.connection(sender, "b").backlogBytes())
+                    .isLessThan(RequestQueue.PORTION_BYTES + 2 * BYTES);
+
+            readAll();
+
+            assertThat(arrived)
+                    .containsExactlyElementsOf(
+                            IntStream.range(0, REQUESTS).boxed().toList());
+        }
+
+        @Test
+        void heartbeatsAppendsAndOtherCallsOvertakeTheBurst() {
+            sender.transport().send(TransportNode.GROUP, heartbeat());
+            sender.send(reader, 2);
+            CompletableFuture<ByteBuffer> call = sender.transport()
+                    .request(TransportNode.GROUP, reader.address(), body(-1))
+                    .toFuture();
+
+            readAll();
+
+            assertThat(call).succeedsWithin(Cluster.SOON);
+            assertThat(arrived.subList(0, arrived.indexOf(LAST)))
+                    .contains(MessageType.MSG_HEARTBEAT, MessageType.MSG_APPEND, -1);
+            assertThat(sender.ear().unreachable()).isEmpty();
+        }
+
+        @Test
+        void aBurstOfAppendsTakesTurnsWithTheRequests() {
+            ByteString bulk = ByteString.copyFrom(new byte[BYTES / 2]);
+            for (int index = 1; index <= REQUESTS; index++) {
+                sender.transport()
+                        .send(
+                                TransportNode.GROUP,
+                                sender.append(reader, index).toBuilder()
+                                        .setContext(bulk)
+                                        .build());
+            }
+
+            readAll();
+            reader.awaitHeard(REQUESTS);
+
+            List<Object> amongAppends = arrived.subList(
+                    arrived.indexOf(MessageType.MSG_APPEND), arrived.lastIndexOf(MessageType.MSG_APPEND));
+            assertThat(amongAppends).filteredOn(Integer.class::isInstance).hasSizeGreaterThan(REQUESTS / 16);
+        }
+
+        @Test
+        void anotherGroupDoesNotWaitForTheWholeBurst() {
+            AtomicInteger madeBefore = new AtomicInteger(REQUESTS);
+            var unused = sender.transport()
+                    .requestInTurn("other", reader.address(), () -> {
+                        madeBefore.set(made.get());
+                        return null;
+                    })
+                    .toFuture();
+
+            readAll();
+
+            assertThat(madeBefore).hasValueLessThan(REQUESTS);
+        }
+
+        @Test
+        void aRequestThatIsCancelledWhileItWaitsIsNeverMade() {
+            burst.get(LAST - 1).cancel(true);
+            reads.complete(null);
+
+            assertThat(burst.get(LAST)).succeedsWithin(Cluster.SOON);
+            assertThat(arrived).doesNotContain(LAST - 1);
+            assertThat(made).hasValue(REQUESTS - 1);
+        }
+
+        @Test
+        void whenTheConnectionBreaksOnlyRequestsThatHaveLeftAreInDoubt() {
+            FrameConnection connection = Cluster.connection(sender, "b");
+            connection.fail(new IllegalStateException("broken"));
+
+            List<Throwable> failures = burst.stream()
+                    .map(request -> request.handle((answer, failure) -> failure).join())
+                    .toList();
+
+            assertThat(failures.subList(0, made.get())).hasOnlyElementsOfType(Requests.UnansweredException.class);
+            assertThat(failures.subList(made.get(), REQUESTS))
+                    .isNotEmpty()
+                    .hasOnlyElementsOfType(NotSentException.class);
+        }
+
+        @Test
+        void requestsThatWaitWithTheirBodiesAreLimitedByTheirBytes() {
+            ByteBuffer large = ByteBuffer.allocate(Cluster.PATIENT.maxMessageBytes());
+            long fit = Cluster.PATIENT.maxQueuedBytes() / large.remaining();
+            CompletableFuture<ByteBuffer> last = new CompletableFuture<>();
+            for (int i = 0; i < fit + 4 && !last.isDone(); i++) { // the kernel may still take some
+                last = sender.transport()
+                        .request(TransportNode.GROUP, reader.address(), large)
+                        .toFuture();
+            }
+
+            assertThat(last)
+                    .failsWithin(Cluster.SOON)
+                    .withThrowableThat()
+                    .havingCause()
+                    .isInstanceOf(NotSentException.class)
+                    .withMessageContaining("maxQueuedBytes");
+        }
+
+        private void readAll() {
+            reads.complete(null);
+            assertThat(burst).allSatisfy(request -> assertThat(request).succeedsWithin(Cluster.SOON));
+        }
     }
 }
