@@ -27,13 +27,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A group with discovery is rolled from the build of a release to this build, as a Deployment does it: a new instance becomes ready, and
  * then an old instance stops. All instances write meanwhile. No directory outlasts the rollout, so only the members hand the state on.
- * The shared map refuses transactions and lifetimes until the last old instance has left.
+ * The shared map refuses transactions and lifetimes until the last instance of a release without them has left.
  */
 @Tag("campaign")
 class MixedRolloutTest {
     private static final int REPLICAS = 3;
     private static final int SOME = 5;
     private static final int NEW_REQUESTS = 3;
+    private static final String SUCCESS = "with success";
 
     @TempDir
     Path directory;
@@ -70,16 +71,17 @@ class MixedRolloutTest {
             start(released.jar());
         }
         awaitWritesOfAll();
+        String whileMixed = released.hasTransactions() ? SUCCESS : "earlier release";
         for (Instance old : running()) {
             Instance present = start(ServerProcess.JAR);
             awaitWritesOfAll();
             // Each build leads the other, and each old instance has to hand leadership over.
             order(old, "lead", "leads");
-            assertNewRequests(present, "earlier release");
+            assertNewRequests(present, whileMixed);
             awaitWritesOfAll();
             stop(old);
             order(present, "lead", "leads");
-            assertNewRequests(present, started.size() < 2 * REPLICAS ? "earlier release" : "with success");
+            assertNewRequests(present, started.size() < 2 * REPLICAS ? whileMixed : SUCCESS);
             awaitWritesOfAll();
         }
         for (Instance present : running()) {

@@ -36,7 +36,14 @@ record Released(String name, String commit) {
         return all().stream().filter(each -> each.name.equals(name)).findFirst().orElseThrow();
     }
 
-    /** The releases whose builds run in this tier: the oldest and the latest in a sample, and else all. */
+    /** The releases whose builds this tier has. A sample also has 0.5, for the tests of what waits for the last member of 0.5. */
+    static List<Released> built() {
+        return all().stream()
+                .filter(each -> mixed().contains(each) || each.name.equals("0.5"))
+                .toList();
+    }
+
+    /** The releases with which this tier mixes members: the oldest and the latest in a sample, and else all. */
     static List<Released> mixed() {
         List<Released> all = all();
         return Campaigns.areFull() ? all : List.of(all.get(0), all.get(all.size() - 1));
@@ -70,8 +77,26 @@ record Released(String name, String commit) {
         return isAtLeast("0.5");
     }
 
+    /** Transactions, lifetimes and compaction came with version 5 of the coordination's rules. */
+    boolean hasTransactions() {
+        return isAtLeast("0.6");
+    }
+
+    /** Hosts that delete groups, state machines on disk and backups of nodes came with one release. */
+    boolean hasHostsAndStores() {
+        return isAtLeast("0.6");
+    }
+
+    /** Whether its snapshots say which commands took effect. */
+    boolean hasStreams() {
+        return isAtLeast("0.6");
+    }
+
     /** The version of the coordination's rules in the recorded directories. The release has a client. */
     int recordedRules() {
+        if (hasTransactions()) {
+            return 5;
+        }
         return isAtLeast("0.5") ? 3 : 2;
     }
 
@@ -85,7 +110,7 @@ record Released(String name, String commit) {
 
     /** The jar of its server. If nobody has built the jar, the test fails in CI, and is skipped elsewhere. */
     Path jar() {
-        assertThat(mixed()).as("the releases whose builds this tier has").contains(this);
+        assertThat(built()).as("the releases whose builds this tier has").contains(this);
         return ReleasedBuild.jar(FOLDER.resolve("target").resolve(commit), System.getenv());
     }
 

@@ -56,6 +56,8 @@ class ReleasedDataTest {
             "GET /v1/kv/empty",
             "PUT /v1/kv/empty",
             "DELETE /v1/kv/empty",
+            "POST /v1/transactions",
+            "POST /v1/compact",
             "GET /v1/watch",
             "GET /v1/status",
             "GET /v1/leadership",
@@ -113,13 +115,44 @@ class ReleasedDataTest {
 
     @Test
     void everyMemberHoldsEveryKeyWithItsRevision() {
-        JsonNode then = MemberProcesses.read(released.file("kv.json"));
-        assertThat(then.path("entries").size()).isGreaterThan(50);
+        RecordedKeys keys = RecordedKeys.of(released);
+        assertThat(keys.alive()).hasSizeGreaterThan(50);
         for (String id : members.ids()) {
-            JsonNode now = members.get(id, "/v1/kv?limit=1000");
-            assertThat(now.path("entries")).as("on %s", id).isEqualTo(then.path("entries"));
-            assertThat(now.path("revision")).as("on %s", id).isEqualTo(then.path("revision"));
+            JsonNode now = keys.awaitExpiry(members, id);
+            assertThat(now.path("entries")).as("on %s", id).containsExactlyElementsOf(keys.alive());
+            assertThat(now.path("revision").asLong()).as("on %s", id).isEqualTo(keys.revision());
         }
+    }
+
+    /** The test of all keys compares deadlines and sessions. This test shows that the record has such keys, and reads their history. */
+    @Test
+    void everyMemberKnowsTheTransactionsTheLifetimesAndTheCompaction() {
+        JsonNode then = MemberProcesses.read(released.file("kv.json"));
+        assertThat(then.findValues("expiresAt")).hasSize(released.hasTransactions() ? 4 : 0);
+        assertThat(then.findValues("session")).hasSize(released.hasTransactions() ? 2 : 0);
+        if (!released.hasTransactions()) {
+            return;
+        }
+        for (String id : members.ids()) {
+            KeyClient client = new KeyClient(members, id);
+            assertThat(client.read("early/10?revision=4").body()).contains("problem:compacted");
+            assertThat(client.read("early/10?revision=5").body()).isEqualTo("value 10");
+            for (String half : List.of("early", "late")) {
+                String range = "/v1/kv?prefix=transactions/" + half + "/";
+                long first = members.get(id, range).at("/entries/0/revision").asLong() - 1;
+                assertThat(keysOf(id, range + "&revision=" + (first - 1)))
+                        .containsExactly("transactions/" + half + "/replaced");
+                // A read inside a transaction answers the state at its end.
+                assertThat(keysOf(id, range + "&revision=" + first))
+                        .containsExactly("transactions/" + half + "/a", "transactions/" + half + "/b");
+                assertThat(client.read("lifetimes/" + half + "/expired").status())
+                        .isEqualTo(404);
+            }
+        }
+    }
+
+    private static List<String> keysOf(String id, String range) {
+        return members.get(id, range).path("entries").findValuesAsText("key");
     }
 
     /** Two members open a snapshot and the log after it. The third replays the whole log, with requests that later rules refuse. */
@@ -308,8 +341,10 @@ class ReleasedDataTest {
             InThisJvm.run(command);
             restored.start("n1", QuickStart.jar());
             restored.awaitReady("n1");
-            assertThat(values(restored.get("n1", "/v1/kv?limit=1000")))
-                    .isEqualTo(values(MemberProcesses.read(released.file("kv.json"))));
+            RecordedKeys keys = RecordedKeys.of(released);
+            List<JsonNode> withoutSession =
+                    keys.alive().stream().filter(entry -> !entry.has("session")).toList();
+            assertThat(values(keys.awaitExpiry(restored, "n1").path("entries"))).isEqualTo(values(withoutSession));
         }
     }
 
@@ -318,11 +353,9 @@ class ReleasedDataTest {
         return FinalAnswer.await(members, () -> members.send("n1", method, path, body, headers));
     }
 
-    private static List<String> values(JsonNode range) {
+    private static List<String> values(Iterable<JsonNode> entries) {
         List<String> values = new ArrayList<>();
-        range.path("entries")
-                .forEach(entry -> values.add(
-                        entry.path("key").asText() + "=" + entry.path("value").asText()));
+        entries.forEach(entry -> values.add(entry.path("key") + "=" + entry.path("value") + entry.path("expiresAt")));
         return values;
     }
 

@@ -66,7 +66,8 @@ class StoreAcrossReleasesTest {
             });
             members.start(ID, released.server());
             assertThat(members.process(ID).awaitExit(SOON)).isNotZero();
-            assertThat(members.process(ID).everything()).contains("version " + Integer.MAX_VALUE);
+            assertThat(members.process(ID).everything())
+                    .contains(released.hasHostsAndStores() ? "DiskStateMachine" : "version " + Integer.MAX_VALUE);
 
             runOnDisk(
                     members,

@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
-/** Snapshots of this build say which commands took effect. A release loads them all the same, and its own snapshots do not say it. */
+/**
+ * Snapshots say which commands took effect, from 0.6 on. An earlier release loads them all the same, and its own snapshots do not say it.
+ */
 @Tag("campaign")
 class StreamsAcrossReleasesTest {
     private static final String ID = "n1";
@@ -32,14 +34,45 @@ class StreamsAcrossReleasesTest {
     @TempDir
     Path directory;
 
-    /** A sample takes the latest release alone. */
-    static Stream<Released> releases() {
-        List<Released> mixed = Released.mixed();
-        return mixed.stream().skip(Campaigns.areFull() ? 0 : mixed.size() - 1);
+    /** A sample takes the last such release alone. */
+    static Stream<Released> withoutStreams() {
+        return Campaigns.areFull()
+                ? Released.mixed(released -> !released.hasStreams())
+                : Stream.of(Released.named("0.5"));
+    }
+
+    static Stream<Released> withStreams() {
+        return Released.mixed(Released::hasStreams);
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("withStreams")
+    void aMemberGoesForwardAndBackAndStreamsCrossTheSnapshotsOfBothBuilds(Released released) {
+        List<Integer> ports = FreePorts.find(2);
+        try (MemberProcesses members =
+                new MemberProcesses(directory, CLUSTER, ports.subList(0, 1), ports.subList(1, 2))) {
+            writeAroundASnapshot(members, released, "a", "b");
+            Position[] beginning = new Position[1];
+            runPresent(members, released, node -> {
+                beginning[0] = requireNonNull(node.readAt(() -> 0).block(SOON))
+                        .position()
+                        .at(0);
+                node.snapshot().block(SOON);
+            });
+
+            writeAroundASnapshot(members, released, "c", "d");
+            runPresent(
+                    members,
+                    released,
+                    node -> StepVerifier.create(keys(node, beginning[0]))
+                            .expectNext("a", "b", "c", "d")
+                            .thenCancel()
+                            .verify(SOON));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("withoutStreams")
     void aMemberGoesForwardAndBackAndStreamsBeginBehindTheSnapshotsOfTheRelease(Released released) {
         List<Integer> ports = FreePorts.find(2);
         try (MemberProcesses members =

@@ -5,8 +5,8 @@
  *   one process           ServerProcess, QuickStart, NewerJava
  *   a cluster of servers  MemberProcesses starts and asks members of any build; ServerCluster is three of this build
  *   clients               WritesOnce, WatchesOnce, LockClient, KeyClient, Bank, WatchCutter
- *   released versions     Released, ReleasedBuild, RecordedCluster, MemberState, ZippedFolder
- *   nodes in this JVM     Trio, RealNodes, Sum, CutLog, Leftovers
+ *   released versions     Released, ReleasedBuild, RecordedCluster, RecordedKeys, MemberState, ZippedFolder
+ *   nodes in this JVM     Trio, RealNodes, Sum, SumInAFile, CutLog, Leftovers
  *   embedding programs    GroupsProcess, GroupsMember, GroupsReport, LeaseMember
  *   deployments           FakeKubernetes
  *   all tests             TooSlow, Folders

@@ -24,7 +24,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** A process with one job or more, whose group meets in the database. */
 @Configuration(proxyBeanMethods = false)
-@Import({Application.class, Workload.class, Clients.class, RaftReplica.Job.class, RaftReplica.StuckStart.class})
+@Import({Application.class, Workload.class, Clients.class, Ledger.class, RaftReplica.Job.class, RaftReplica.StuckStart.class})
 class RaftReplica {
     /** The property with which the start never ends, and the line that the log then has. */
     static final String STUCK = "stuck";
@@ -102,6 +102,8 @@ class RaftReplica {
             case OWNED -> jobs(context).stream().anyMatch(job -> job.owner() != null);
             case COUNTS -> counts(context, words.length > 1 ? words[1] : Run.JOB);
             case Clients.QUESTION -> context.getBean(Clients.class).obey(words[1]);
+            case Ledger.BEGIN -> context.getBean(Ledger.class).begin();
+            case Ledger.LACKS -> context.getBean(Ledger.class).lacks(words[1]);
             case WRITE -> Application.insist(map.put(KEY, now).thenReturn(now));
             case READ -> Application.insist(map.get(KEY).map(Entry::value).defaultIfEmpty(0L));
             case SAVED_AT ->

@@ -23,6 +23,7 @@ final class Replicas implements AutoCloseable {
     private final List<Instance> frozen = new ArrayList<>();
     private String cron = Run.CRON;
     private Path build = Form.TODAY;
+    private boolean bothOfTwoVote = true;
     private List<String> furtherJobs = List.of();
 
     Replicas(Setup setup, Path directory, Java java) {
@@ -46,9 +47,14 @@ final class Replicas implements AutoCloseable {
         furtherJobs = List.copyOf(ids);
     }
 
-    /** Instances that start from now on have the libraries of this build. */
-    void use(Path otherBuild) {
+    /**
+     * Instances that start from now on have the libraries of this build.
+     *
+     * @param givesTwoVotes whether that build gives the second of two members a vote
+     */
+    void use(Path otherBuild, boolean givesTwoVotes) {
         build = otherBuild;
+        bothOfTwoVote = givesTwoVotes;
     }
 
     /** The instances that are neither ended nor stuck, the oldest first. */
@@ -90,8 +96,7 @@ final class Replicas implements AutoCloseable {
             running.remove(size).stop();
         }
         running.forEach(each -> each.awaitYes(Application.READY));
-        // Release 0.5 gives the second of two members no vote.
-        int voters = size == 2 && build.equals(Form.TODAY) ? 2 : Math.min(5, size - 1 + size % 2);
+        int voters = size == 2 && bothOfTwoVote ? 2 : Math.min(5, size - 1 + size % 2);
         String members = voters + " of " + size;
         Instance.await(
                 members + " members with a vote, in " + directory,
@@ -140,6 +145,13 @@ final class Replicas implements AutoCloseable {
     Instance find(String what, Predicate<Instance> fits) {
         Instance.await(what + " in " + directory, () -> running.stream().anyMatch(fits));
         return running.stream().filter(fits).findFirst().orElseThrow();
+    }
+
+    /** The keys that the {@link Ledger} of any instance, running or not, has had acknowledged. */
+    List<String> acknowledged() {
+        return started.stream()
+                .flatMap(each -> each.said(Ledger.ACKNOWLEDGED).stream())
+                .toList();
     }
 
     /** Of all instances that there have been, in the order in which the runs began. */

@@ -23,6 +23,16 @@ record ReleasedLibraries(String name, String commit) {
         return all.get(all.size() - 1);
     }
 
+    /** The releases from 0.5 on, whose groups can meet in a database. */
+    static List<ReleasedLibraries> withTable() {
+        return withJobs().stream().skip(1).toList();
+    }
+
+    /** Whether the second of two members in a database gets a vote. */
+    boolean givesTwoVotes() {
+        return !name.equals("0.5");
+    }
+
     /** The root of the build. Without the build the test fails if the variable {@code CI} is set, and else it is skipped. */
     Path build() {
         Path build = Form.TODAY.resolve("tests/released/target").resolve(commit);
