@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -22,9 +23,12 @@ import reactor.core.publisher.Mono;
 /** The server of a {@link Setup}, with the table that a migration would have created. For one thread. */
 final class Database implements AutoCloseable {
     private final boolean isMariadb;
+    private final Path folder;
     private final DatabaseServer server;
+    private @Nullable Standby standby;
 
     Database(Setup setup, Path folder) {
+        this.folder = folder;
         isMariadb = setup == Setup.MARIADB_R2DBC;
         server = isMariadb ? DatabaseServer.mariadb(folder) : DatabaseServer.postgres(folder);
         if (isMariadb) {
@@ -37,9 +41,21 @@ final class Database implements AutoCloseable {
     List<String> properties() {
         String prefix = isMariadb ? "--spring.r2dbc." : "--spring.datasource.";
         return List.of(
-                prefix + "url=" + (isMariadb ? server.r2dbcUrl() : server.jdbcUrl()),
+                prefix + "url=" + (isMariadb ? server.r2dbcUrl() : jdbcUrl()),
                 prefix + "username=" + server.user(),
                 prefix + "password=" + server.password());
+    }
+
+    private String jdbcUrl() {
+        return standby == null ? server.jdbcUrl() : standby.jdbcUrl();
+    }
+
+    /** Gives PostgreSQL a standby. From now on only processes in the namespaces reach the two servers. */
+    Standby addStandby(Namespaces machines, boolean isSynchronous) {
+        Standby added = new Standby(server, folder.resolve("standby"));
+        standby = added;
+        added.follow(machines, isSynchronous);
+        return added;
     }
 
     /** From now on only processes in the namespaces reach the server. */
@@ -123,6 +139,9 @@ final class Database implements AutoCloseable {
 
     @Override
     public void close() {
+        if (standby != null) {
+            standby.close();
+        }
         server.close();
     }
 }

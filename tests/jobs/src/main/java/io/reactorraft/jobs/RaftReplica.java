@@ -1,6 +1,7 @@
 package io.reactorraft.jobs;
 
 import io.reactorraft.Codec;
+import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.StoreStatus;
@@ -24,7 +25,14 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** A process with one job or more, whose group meets in the database. */
 @Configuration(proxyBeanMethods = false)
-@Import({Application.class, Workload.class, Clients.class, Ledger.class, RaftReplica.Job.class, RaftReplica.StuckStart.class})
+@Import({
+    Application.class,
+    Workload.class,
+    Clients.class,
+    Ledger.class,
+    RaftReplica.Job.class,
+    RaftReplica.StuckStart.class
+})
 class RaftReplica {
     /** The property with which the start never ends, and the line that the log then has. */
     static final String STUCK = "stuck";
@@ -43,6 +51,9 @@ class RaftReplica {
     static final String SAVED_AT = "saved";
     static final String LEADS = "leads";
     static final String OWNED = "owned";
+
+    /** A line of the log, with the term. It comes each time that the instance begins to lead. */
+    static final String LEADS_IN = "leads in the term: ";
 
     private static final String KEY = "latest";
 
@@ -73,8 +84,15 @@ class RaftReplica {
 
     public static void main(String[] arguments) {
         ApplicationContext context = SpringApplication.run(RaftReplica.class, arguments);
+        noteTerms(context.getBean(RaftNode.class));
         scheduleFurtherJobs(context);
         Application.answer(context, question -> answer(context, question).toString());
+    }
+
+    private static void noteTerms(RaftNode<?, ?> node) {
+        node.leadership()
+                .filter(Leadership::leading)
+                .subscribe(now -> System.out.println(LEADS_IN + now.term()), Throwable::printStackTrace);
     }
 
     private static void scheduleFurtherJobs(ApplicationContext context) {
