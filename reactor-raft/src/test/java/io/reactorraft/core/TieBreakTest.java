@@ -217,7 +217,8 @@ class TieBreakTest {
     void aLeaderThatHasCommittedNothingCommitsWhatItHadReceivedBefore() {
         leader.propose("acknowledged");
         long index = leader.raw().lastIndex();
-        cluster.lose(message -> message.getCommit() >= index || (message.getFrom().equals("n2") && message.getEntriesCount() > 0));
+        cluster.lose(message ->
+                message.getCommit() >= index || (message.getFrom().equals("n2") && message.getEntriesCount() > 0));
         cluster.settle();
         handOver(leader, follower);
         cluster.isolate(follower);
@@ -225,7 +226,9 @@ class TieBreakTest {
         follower.tick(follower.raw().electionTicksLeft());
 
         assertThat(follower.raw().tieBreak().commitWhatBothHave()).isTrue();
-        assertThat(follower.raw().commitIndex()).isEqualTo(index).isLessThan(follower.raw().lastIndex());
+        assertThat(follower.raw().commitIndex())
+                .isEqualTo(index)
+                .isLessThan(follower.raw().lastIndex());
     }
 
     private void demoteAndPromoteTheFollower() {

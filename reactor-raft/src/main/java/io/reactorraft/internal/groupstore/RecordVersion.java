@@ -1,9 +1,9 @@
 package io.reactorraft.internal.groupstore;
 
+import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.replicated.Roster;
-import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.spi.GroupStore;
 import java.time.Duration;
 import java.util.Set;

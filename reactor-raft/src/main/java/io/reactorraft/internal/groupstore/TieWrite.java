@@ -42,7 +42,8 @@ record TieWrite(StoreAccess store, GroupOrigin group, String id) {
                 .switchIfEmpty(refused("the record in the store no longer names this group"))
                 .flatMap(seen -> store.context()
                         .within(GroupStore.PATIENCE, decide.apply(seen.record()))
-                        .onErrorResume(TimeoutException.class, late -> refused("its own run loop did not answer in time"))
+                        .onErrorResume(
+                                TimeoutException.class, late -> refused("its own run loop did not answer in time"))
                         .flatMap(request -> write(seen, request)
                                 .switchIfEmpty(
                                         repeats == 0
@@ -62,7 +63,8 @@ record TieWrite(StoreAccess store, GroupOrigin group, String id) {
         FailoverWindow window = store.window();
         return window.isOpen()
                 ? Mono.just(value)
-                : refused("it has no confirmation from the last " + window.length().toSeconds() + " s that the other voter has not continued alone. The"
+                : refused("it has no confirmation from the last "
+                        + window.length().toSeconds() + " s that the other voter has not continued alone. The"
                         + " record cannot rule that out, since a store may lose writes in a failover. Unless the other voter"
                         + " returns or renews the lease, a new group begins when the lease has run out");
     }

@@ -59,7 +59,8 @@ final class FailoverChecks {
                 && latest.getWhole().getIdsCount() == 1
                 && before.getWhole().getIdsCount() == 2
                 && stage.running().stream()
-                        .anyMatch(each -> each.process().equals(write.by()) && each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK));
+                        .anyMatch(each ->
+                                each.process().equals(write.by()) && each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK));
     }
 
     private void granted(Instance instance, Grant grant) {
@@ -171,7 +172,8 @@ final class FailoverChecks {
                 stage.expect(
                         "the lost writes are saved in a file",
                         0,
-                        () -> all.stream().anyMatch(each -> !each.status().savedStates().isEmpty()));
+                        () -> all.stream()
+                                .anyMatch(each -> !each.status().savedStates().isEmpty()));
             }
         }
     }
