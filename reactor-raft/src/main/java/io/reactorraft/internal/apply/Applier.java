@@ -9,7 +9,6 @@ import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.threads.SerialQueue;
-import io.reactorraft.internal.threads.TaskWatchdog;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.spi.Metric;
@@ -51,7 +50,6 @@ public final class Applier<C, R> {
     private final HeldReads reads = new HeldReads(() -> cutOff);
     private final ArrayDeque<ApplierJob> jobs = new ArrayDeque<>();
     private final AtomicBoolean tickWaits = new AtomicBoolean();
-    private final TaskWatchdog watchdog;
     private final Machines<C, R> machines;
     private final Sinks.One<AppliedView> remains = Sinks.one();
     private volatile AppliedView view;
@@ -70,19 +68,14 @@ public final class Applier<C, R> {
         this.machines = machines;
         this.view = state.view();
         this.appended = new AppendedProposals<>(node.settings().id());
-        this.application = new EntryApplication<>(state, appended);
         this.queue = new SerialQueue(node.threads().apply(), node.lifecycle()::fail);
+        this.application = new EntryApplication<>(node, state, appended, queue, () -> view.index());
         this.commits = new StoreCommits(node, state, queue, this::applyNext, this::fail);
         this.rewind = new Rewind(node, state, commits);
         this.stages = new ApplierStages(queue, this::fail);
         this.skipping = new Skipping(node, state, stages, rewind, new SkipSteps());
         this.haltedState = new HaltedState(node, state, stages, queue, rewind, new SkipSteps());
         this.restoration = new Restoration(node, state, commits, queue, this::restored, this::notRestored);
-        this.watchdog = new TaskWatchdog(
-                queue,
-                node.config().slowApply(),
-                () -> node.settings().logPrefix() + ": " + application.machine() + ", after index " + view.index()
-                        + ",");
     }
 
     /** The loop begins. From now on {@code toLoop} is told what was applied. */
@@ -188,7 +181,7 @@ public final class Applier<C, R> {
                 skipping.search(durable);
             });
         }
-        return watchdog.isBlocked(nowNanos) || restoration.takesLong(nowNanos);
+        return application.isBlocked(nowNanos) || restoration.takesLong(nowNanos);
     }
 
     /**
@@ -484,7 +477,7 @@ public final class Applier<C, R> {
 
     /** Where the apply thread is now, as a stack trace. Any thread. */
     public String whereabouts() {
-        return watchdog.stack();
+        return application.whereabouts();
     }
 
     /**

@@ -5,9 +5,12 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
+import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.state.Machine;
 import io.reactorraft.internal.state.Machines;
 import io.reactorraft.internal.state.ReplicatedState;
+import io.reactorraft.internal.threads.SerialQueue;
+import io.reactorraft.internal.threads.TaskWatchdog;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.PartList;
@@ -19,6 +22,7 @@ import io.reactorraft.replicated.SessionTable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 
 /** Applies one committed entry to the state, and answers the proposal that waits for it. Apply thread. */
 public final class EntryApplication<R> {
@@ -26,13 +30,34 @@ public final class EntryApplication<R> {
     private final ReplicatedState state;
     private final RuntimeState shared;
     private final AppendedProposals<R> proposals;
+    private final TaskWatchdog watchdog;
     private volatile String part = ""; // that the latest command was for
 
-    EntryApplication(ReplicatedState state, AppendedProposals<R> proposals) {
+    EntryApplication(
+            NodeContext node,
+            ReplicatedState state,
+            AppendedProposals<R> proposals,
+            SerialQueue applyThread,
+            LongSupplier appliedIndex) {
         this.machines = state.machines();
         this.state = state;
         this.shared = state.runtime();
         this.proposals = proposals;
+        this.watchdog = new TaskWatchdog(
+                applyThread,
+                node.config().slowApply(),
+                () -> node.settings().logPrefix() + ": " + machine() + ", after index " + appliedIndex.getAsLong()
+                        + ",");
+    }
+
+    /** Whether a state machine blocks the apply thread. Called on the loop. */
+    boolean isBlocked(long nowNanos) {
+        return watchdog.isBlocked(nowNanos);
+    }
+
+    /** Where the apply thread is now, as a stack trace. Any thread. */
+    String whereabouts() {
+        return watchdog.stack();
     }
 
     /**
@@ -99,7 +124,7 @@ public final class EntryApplication<R> {
     }
 
     /** The state machine that got the latest command. Any thread. */
-    String machine() {
+    private String machine() {
         String name = part;
         return name.isEmpty() ? "the state machine" : "the state machine of the part '" + name + "'";
     }
