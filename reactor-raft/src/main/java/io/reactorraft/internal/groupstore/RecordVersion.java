@@ -117,7 +117,8 @@ public record RecordVersion(
                 && later.hasPredecessor()
                 && later.getPredecessor().getFirstTerm() == firstTerm
                 && later.getPredecessor().getVersion() < version;
-        return laterVersion < version || firstTerm < record.getOrigin().getFirstTerm() || tookOverAnOlderVersion;
+        boolean lacksRenewals = later.getOrigin().equals(record.getOrigin()) && later.getRenewals() < record.getRenewals();
+        return laterVersion < version || lacksRenewals || firstTerm < record.getOrigin().getFirstTerm() || tookOverAnOlderVersion;
     }
 
     /**

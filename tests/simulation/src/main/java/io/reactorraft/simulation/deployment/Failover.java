@@ -135,6 +135,7 @@ final class Failover {
             }
         });
         stage.pass(400);
+        stopReplication(); // The standby has all that the sleepers have seen, so nothing warns them.
     }
 
     /** The standby may answer reads before its promotion. The near instances may be lost with their primary. */

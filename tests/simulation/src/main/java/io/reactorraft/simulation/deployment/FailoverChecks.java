@@ -42,6 +42,9 @@ final class FailoverChecks {
     /** Whether an instance has broken a tie although it had seen that the store lost writes. */
     private boolean wasWarned;
 
+    /** Such a write gives the record a higher version even if its sender may not use it, and can so hide the loss. */
+    private boolean standbyTookATie;
+
     private GroupRecord latest = GroupRecord.getDefaultInstance();
 
     FailoverChecks(StoreScene scene) {
@@ -55,12 +58,13 @@ final class FailoverChecks {
     private void written(SimulatedStore.Write write) {
         GroupRecord before = latest;
         latest = scene.records.latest();
-        wasWarned |= latest.getRenewals() == before.getRenewals()
+        if (latest.getRenewals() == before.getRenewals()
                 && latest.getWhole().getIdsCount() == 1
-                && before.getWhole().getIdsCount() == 2
-                && stage.running().stream()
-                        .anyMatch(each ->
-                                each.process().equals(write.by()) && each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK));
+                && before.getWhole().getIdsCount() == 2) {
+            standbyTookATie = !beforeTheLoss.isEmpty();
+            wasWarned |= stage.running().stream()
+                    .anyMatch(each -> each.process().equals(write.by()) && each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK));
+        }
     }
 
     private void granted(Instance instance, Grant grant) {
@@ -168,7 +172,7 @@ final class FailoverChecks {
                 stage.expect(
                         "an alarm tells that the store has lost writes",
                         0,
-                        () -> all.stream().anyMatch(each -> each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK)));
+                        () -> (standbyTookATie && !hasForked) || all.stream().anyMatch(each -> each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK)));
                 stage.expect(
                         "the lost writes are saved in a file",
                         0,
