@@ -147,7 +147,8 @@ public interface RaftNode<C, R> {
     /**
      * Stops the node. New proposals are refused, waiting ones get their errors, and the log is synced and closed.
      * Completes within {@link RaftConfig#stopGrace}, and never fails. It may be called any number of times. A node that
-     * was stopped cannot be started again.
+     * was stopped cannot be started again. With a {@link Discovery}, it may take 10 s more to rebuild a halted state,
+     * and another 10 s to save the state in a store.
      *
      * <p>Once it has completed, no call to a state machine, a codec or a query begins, and the data directory can be opened again. If a
      * call or the disk hangs until the grace is over, the stop completes all the same. It then logs a warning, and {@link #status} shows

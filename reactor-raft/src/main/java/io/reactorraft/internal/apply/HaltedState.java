@@ -49,8 +49,8 @@ public final class HaltedState {
     /** Only a standalone node can have both a discovery and a {@code DiskStateMachine}, and nobody inherits its state. */
     private final boolean isNeeded;
 
-    /** The index of the entry at which the applier halted last. */
-    private long haltedIndex;
+    /** The index of the entry at which the applier halted last, or 0 if it never has. */
+    private volatile long haltedIndex;
 
     private volatile boolean isWhole;
 
@@ -208,9 +208,12 @@ public final class HaltedState {
         }
     }
 
-    /** Whether the end of the applier waits for the state. */
+    /**
+     * Whether a stop has to wait for the end of the applier. The stop cannot ask the apply thread how far the state is,
+     * because a restore may occupy that thread. So it waits for every applier that has ever halted.
+     */
     public boolean delaysEnd() {
-        return waitingEnd != null;
+        return isNeeded && haltedIndex > 0 && stages.now() != ApplierStage.ENDED;
     }
 
     /** Runs an end that waits, if the state is whole by now, or if the stop has run out of time. */

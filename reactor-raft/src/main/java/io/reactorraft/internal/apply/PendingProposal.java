@@ -200,6 +200,11 @@ public final class PendingProposal<R> {
         }
     }
 
+    /** A living leader was known, so earlier times without a leader no longer count. Loop only. */
+    public void hadLeader() {
+        leaderless = false;
+    }
+
     /** For how long no leader has taken it, since this proposal first asked. Loop only. */
     public long leaderlessForNanos(long nowNanos) {
         if (!leaderless) {

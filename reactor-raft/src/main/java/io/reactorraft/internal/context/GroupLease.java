@@ -7,7 +7,6 @@ import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
 import io.reactorraft.proto.WholeVoters;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -58,10 +57,10 @@ public interface GroupLease {
     default void vouch(@Nullable WholeVoters whole) {}
 
     /**
-     * Reads the record, lets the core decide, and has the record name this member alone. Emits the request if the record has taken it in
-     * time, and is empty if the core no longer asks. Fails with a {@link TieRefusedException}, or with the error of the store.
+     * Reads the record, lets the voter decide, and has the record name this member alone. Completes if the voter continues alone, or no
+     * longer asks. Fails with a {@link TieRefusedException}, or with the error of the store.
      */
-    default Mono<TieBreak.Request> breakTie(Function<GroupRecord, Mono<TieBreak.Request>> decide) {
+    default Mono<Void> breakTie(Voter voter) {
         return Mono.empty();
     }
 
@@ -89,6 +88,15 @@ public interface GroupLease {
     /** Answers another member. */
     default Mono<LeaseReport> answer(String peerId, LeaseQuestion question) {
         return Mono.error(RaftException.Rejected.notAppended("this group does not meet in a store"));
+    }
+
+    /** The core's side of a tie-break. Both methods ask the run loop. */
+    interface Voter {
+        /** Emits the request to write into this record. It is empty if the other voter is back. */
+        Mono<TieBreak.Request> decide(GroupRecord record);
+
+        /** The record has taken the request in time. Emits false if the request is out of date. */
+        Mono<Boolean> accept(TieBreak.Request request);
     }
 
     /** This voter may not continue alone. The message completes a sentence that ends with "because". */

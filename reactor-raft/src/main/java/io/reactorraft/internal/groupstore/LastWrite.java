@@ -50,11 +50,11 @@ public final class LastWrite {
     private final StoreContext context;
     private final String id;
 
-    /**
-     * The term in which the member led when it stopped, or 0 if it did not lead. It is 0 for a halted leader, too,
-     * which must not mark the end: its claims may be older than those that an earlier leader has stored.
-     */
+    /** The term in which the member led when it stopped, or 0 if it did not lead. */
     private final long ledTerm;
+
+    /** A halted leader must not mark the end: its claims may be older than those that an earlier leader has stored. */
+    private final boolean isHalted;
 
     /**
      * Whether another member leads, and has renewed the lease a moment ago. It is false if a voter has halted, because
@@ -70,7 +70,8 @@ public final class LastWrite {
         this.store = store;
         this.context = store.context();
         this.id = id;
-        this.ledTerm = member != null && member.applier().halt() != null ? 0 : lease.electedTerm();
+        this.ledTerm = lease.electedTerm();
+        this.isHalted = member != null && member.applier().halt() != null;
         this.hasOtherLeader =
                 lease.electedTerm() == 0 && store.health().isRenewed() && (member == null || !knowsHaltedVoter(member));
         this.isQuarantined = member != null && member.isQuarantined();
@@ -130,7 +131,7 @@ public final class LastWrite {
     /** Saves the state and has the record name it. The last leader marks the end of the group in the same write. */
     private Mono<Void> leave(AppliedView state, long lastIndex) {
         GroupOrigin group = Origins.of(state.roster());
-        boolean isLast = ledTerm != 0 && !canOthersGoOn(state.roster());
+        boolean isLast = ledTerm != 0 && !isHalted && !canOthersGoOn(state.roster());
         Function<Optional<BlobName>, Mono<Void>> write = saved -> change(seen -> {
             if (isQuarantined || seen.namesWinnerOver(state.roster(), ledTerm, id)) {
                 // The index of this state may be higher, and would then replace the history that the group continues.

@@ -2,12 +2,10 @@ package io.reactorraft.internal.groupstore;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
-import io.reactorraft.core.TieBreak;
 import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.proto.GroupOrigin;
-import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.LeaseQuestion;
 import io.reactorraft.proto.LeaseReport;
 import io.reactorraft.proto.WholeVoters;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -213,8 +210,8 @@ public final class MemberLease implements GroupLease {
     }
 
     @Override
-    public Mono<TieBreak.Request> breakTie(Function<GroupRecord, Mono<TieBreak.Request>> decide) {
-        return Mono.defer(() -> hasEnded ? Mono.empty() : new TieWrite(store, group(), id).run(decide))
+    public Mono<Void> breakTie(Voter voter) {
+        return Mono.defer(() -> hasEnded ? Mono.empty() : new TieWrite(store, group(), id, voter).run())
                 .subscribeOn(context.control());
     }
 

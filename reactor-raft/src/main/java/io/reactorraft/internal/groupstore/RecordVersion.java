@@ -3,6 +3,7 @@ package io.reactorraft.internal.groupstore;
 import io.reactorraft.internal.directory.Origins;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
+import io.reactorraft.proto.Predecessor;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.GroupStore;
 import java.time.Duration;
@@ -112,13 +113,18 @@ public record RecordVersion(
      * the loss, so a higher version does not rule the loss out.
      */
     boolean isLostIn(long laterVersion, GroupRecord later) {
+        if (laterVersion < version) {
+            return true;
+        }
+        if (later.getOrigin().equals(record.getOrigin())) {
+            return later.getRenewals() < record.getRenewals() || later.getTerm() < record.getTerm();
+        }
         long firstTerm = later.getOrigin().getFirstTerm();
-        boolean tookOverAnOlderVersion = !later.getOrigin().equals(record.getOrigin())
-                && later.hasPredecessor()
-                && later.getPredecessor().getFirstTerm() == firstTerm
-                && later.getPredecessor().getVersion() < version;
-        boolean lacksRenewals = later.getOrigin().equals(record.getOrigin()) && later.getRenewals() < record.getRenewals();
-        return laterVersion < version || lacksRenewals || firstTerm < record.getOrigin().getFirstTerm() || tookOverAnOlderVersion;
+        Predecessor replaced = later.getPredecessor();
+        boolean tookOverAnOlderVersion = later.hasPredecessor()
+                && replaced.getFirstTerm() == firstTerm
+                && (replaced.getVersion() < version || replaced.getTerm() < record.getTerm());
+        return firstTerm < record.getOrigin().getFirstTerm() || tookOverAnOlderVersion;
     }
 
     /**

@@ -1,13 +1,13 @@
 package io.reactorraft.internal.groupstore;
 
 import io.reactorraft.core.TieBreak;
+import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.GroupLease.TieRefusedException;
 import io.reactorraft.proto.GroupOrigin;
 import io.reactorraft.proto.GroupRecord;
 import io.reactorraft.proto.WholeVoters;
 import io.reactorraft.spi.GroupStore;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /**
@@ -18,45 +18,51 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Threads.</b> Runs on the control queue.
  */
-record TieWrite(StoreAccess store, GroupOrigin group, String id) {
+record TieWrite(StoreAccess store, GroupOrigin group, String id, GroupLease.Voter voter) {
 
     /**
-     * How often the record is read and judged again at once after a lost compare-and-set. The competing write is
-     * usually just a renewal.
+     * How often an attempt is repeated at once. Its compare-and-set may have lost to a renewal, or a leader may have
+     * stepped down while it waited for the answer.
      */
     private static final int MAX_RETRIES = 2;
 
     /**
-     * Emits the core's request if the store has accepted the write in time. The result is empty if the core no longer
-     * wants to ask, and otherwise fails with the reason. The window is short, so all other calls to the store wait.
+     * Completes if this voter continues alone, or no longer wants to. Otherwise the result fails with the reason. The
+     * window is short, so all other calls to the store wait.
      */
-    Mono<TieBreak.Request> run(Function<GroupRecord, Mono<TieBreak.Request>> decide) {
-        return withinWindow(decide).flatMap(same -> store.calls().first(attempt(decide, MAX_RETRIES)));
+    Mono<Void> run() {
+        return withinWindow(MAX_RETRIES).flatMap(repeats -> store.calls().first(attempt(repeats)));
     }
 
-    private Mono<TieBreak.Request> attempt(Function<GroupRecord, Mono<TieBreak.Request>> decide, int repeats) {
+    private Mono<Void> attempt(int repeats) {
         return store.record()
                 .readUnlessJustWritten()
                 .flatMap(this::withinWindow)
                 .filter(seen -> seen.names(group))
                 .switchIfEmpty(refused("the record in the store no longer names this group"))
-                .flatMap(seen -> store.context()
-                        .within(GroupStore.PATIENCE, decide.apply(seen.record()))
-                        .onErrorResume(
-                                TimeoutException.class, late -> refused("its own run loop did not answer in time"))
-                        .flatMap(request -> write(seen, request)
-                                .switchIfEmpty(
-                                        repeats == 0
-                                                ? refused("another instance keeps writing the record in the store")
-                                                : Mono.defer(() -> attempt(decide, repeats - 1)))));
+                .flatMap(seen -> onLoop(voter.decide(seen.record())).flatMap(request -> write(seen, request)))
+                .filter(isAlone -> !isAlone)
+                .flatMap(notYet -> repeats == 0
+                        ? refused("the record in the store or its own term has changed during each attempt")
+                        : attempt(repeats - 1));
     }
 
-    /** The result is empty if another write has come first. */
-    private Mono<TieBreak.Request> write(RecordVersion seen, TieBreak.Request request) {
+    /** Emits whether this voter continues alone. */
+    private Mono<Boolean> write(RecordVersion seen, TieBreak.Request request) {
         if (!seen.mayBeRenewedBy(group, request.term(), id)) {
             return refused("the record in the store names another leader");
         }
-        return store.record().replace(seen, alone(seen.record(), request)).flatMap(written -> withinWindow(request));
+        return store.record()
+                .replace(seen, alone(seen.record(), request))
+                .flatMap(written -> withinWindow(request))
+                .flatMap(granted -> onLoop(voter.accept(granted)))
+                .defaultIfEmpty(false);
+    }
+
+    private <T> Mono<T> onLoop(Mono<T> question) {
+        return store.context()
+                .within(GroupStore.PATIENCE, question)
+                .onErrorResume(TimeoutException.class, late -> refused("its own run loop did not answer in time"));
     }
 
     private <T> Mono<T> withinWindow(T value) {

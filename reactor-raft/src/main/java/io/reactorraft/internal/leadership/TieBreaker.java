@@ -4,6 +4,7 @@ import io.reactorraft.core.RaftRole;
 import io.reactorraft.core.RawNode;
 import io.reactorraft.core.Status.PeerProgress;
 import io.reactorraft.core.TieBreak;
+import io.reactorraft.internal.context.GroupLease;
 import io.reactorraft.internal.context.GroupLease.TieRefusedException;
 import io.reactorraft.internal.context.NodeContext;
 import io.reactorraft.internal.loop.Ticker;
@@ -12,7 +13,6 @@ import io.reactorraft.proto.Message;
 import io.reactorraft.proto.WholeVoters;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,9 +24,9 @@ import reactor.core.publisher.Mono;
  *
  * <p>Silence is counted in ticks, so the time in which this process stood still does not count.
  *
- * <p><b>Threads.</b> Loop only, but for {@link #heard} and {@link #gone}.
+ * <p><b>Threads.</b> Loop only, but for {@link #heard}, {@link #gone}, {@link #decide} and {@link #accept}.
  */
-public final class TieBreaker {
+public final class TieBreaker implements GroupLease.Voter {
 
     private static final Logger LOG = LoggerFactory.getLogger(TieBreaker.class);
 
@@ -173,19 +173,16 @@ public final class TieBreaker {
             return;
         }
         isAsking = true;
-        node.lease()
-                .breakTie(this::decide)
-                .singleOptional()
-                .subscribe(
-                        granted -> answered(later -> granted.ifPresent(request -> goOnAlone(later, request))),
-                        error -> answered(later -> refused(later, error)));
+        node.lease().breakTie(this).subscribe(nothing -> {}, this::answered, () -> answered(null));
     }
 
-    private void answered(Consumer<RawNode> outcome) {
+    private void answered(@Nullable Throwable error) {
         node.loop().post(core -> {
             isAsking = false;
             ticksUntilRetry = electionTicks / ATTEMPTS_PER_TIMEOUT;
-            outcome.accept(core);
+            if (error != null) {
+                refused(core, error);
+            }
         });
     }
 
@@ -213,7 +210,8 @@ public final class TieBreaker {
     }
 
     /** The other voter may have come back while the record was read. */
-    private Mono<TieBreak.Request> decide(GroupRecord record) {
+    @Override
+    public Mono<TieBreak.Request> decide(GroupRecord record) {
         WholeVoters whole = record.getWhole();
         long namedAt = whole.getIdsList().contains(node.settings().id()) ? whole.getIndex() : 0;
         return Mono.create(sink -> node.loop().post(core -> {
@@ -237,8 +235,14 @@ public final class TieBreaker {
                 : "the voters have changed since the record in the store named it, or are about to change";
     }
 
-    private void goOnAlone(RawNode core, TieBreak.Request request) {
-        if (core.tieBreak().granted(request)) {
+    @Override
+    public Mono<Boolean> accept(TieBreak.Request request) {
+        return Mono.create(sink -> node.loop().post(core -> sink.success(goOnAlone(core, request))));
+    }
+
+    private boolean goOnAlone(RawNode core, TieBreak.Request request) {
+        boolean isAlone = core.tieBreak().granted(request);
+        if (isAlone) {
             LOG.warn(
                     "{} goes on without {}, the other of two voters, which {}. The store has broken the tie",
                     node.settings().logPrefix(),
@@ -247,5 +251,6 @@ public final class TieBreaker {
                             ? "refuses connections"
                             : stuckTicks > silentTicks + electionTicks ? "takes no entries" : "did not answer");
         }
+        return isAlone;
     }
 }

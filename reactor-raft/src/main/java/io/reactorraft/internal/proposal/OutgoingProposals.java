@@ -19,7 +19,7 @@ import reactor.core.Disposables;
  *
  * <p><b>A proposal waits while the connection is full.</b> It keeps its room in the budget of proposals, which so bounds the wait. Until
  * it leaves, it is certainly not appended: it can be withdrawn, it goes to the next leader if the leader changes, and it fails with
- * {@code Overloaded} if its time is over.
+ * {@code Overloaded} if its time is nearly over.
  *
  * <p><b>A proposal that has left waits for its answer, also after the leader has changed.</b> A leader that hands over still answers
  * that it has applied the proposal, or that the next leader may have it. The wait ends early only if another member leads and the former
@@ -62,6 +62,9 @@ final class OutgoingProposals<R> {
         followed = new Recipient(leaderId, node.nanoTime());
         for (Call call : calls) {
             if (call.recall()) {
+                if (call.recipient.heardNanos != call.heardBeforeNanos) {
+                    call.proposal.hadLeader();
+                }
                 unsent.accept(call.proposal);
             }
         }
@@ -137,6 +140,13 @@ final class OutgoingProposals<R> {
     private final class Call {
         private final PendingProposal<R> proposal;
         private final Recipient recipient;
+        private final long heardBeforeNanos;
+
+        /**
+         * The time that is kept for the answer. Under steady overload each proposal would otherwise leave at its very
+         * end, and be applied with an unknown outcome.
+         */
+        private final long reserveNanos;
 
         /** The transport sets it to send the proposal, and the loop to recall it. The first of them decides. */
         private final AtomicBoolean isClaimed = new AtomicBoolean();
@@ -149,6 +159,9 @@ final class OutgoingProposals<R> {
         Call(PendingProposal<R> proposal, Recipient recipient) {
             this.proposal = proposal;
             this.recipient = recipient;
+            this.heardBeforeNanos = recipient.heardNanos;
+            this.reserveNanos =
+                    Math.min(node.config().electionTimeout().toNanos(), proposal.remainingNanos(node.nanoTime()) / 4);
         }
 
         /** The connection has room. Returns the request, or null if the proposal is not to leave any more. */
@@ -207,12 +220,12 @@ final class OutgoingProposals<R> {
             if (isOver()) {
                 return;
             }
-            if (proposal.remainingNanos(nowNanos) <= 0 && !hasAnswer && recall()) {
+            if (proposal.remainingNanos(nowNanos) <= reserveNanos && !hasAnswer && recall()) {
                 refuse(
                         proposal,
                         new RaftException.Overloaded(
                                 "the proposal waited for the connection to the leader " + recipient.id
-                                        + " until its time was over; try again shortly",
+                                        + " until too little time was left; try again shortly",
                                 node.config().heartbeatInterval()));
                 return;
             }

@@ -2,6 +2,7 @@ package io.reactorraft.spring;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -180,7 +181,9 @@ public final class Jackson2Codecs implements JsonCodecs {
         private boolean mayExceedLimit(byte[] json) {
             try (JsonParser tokens = plain.createParser(json)) {
                 while (tokens.nextToken() != null) {
-                    tokens.streamReadConstraints().validateStringLength(tokens.getTextLength());
+                    if (tokens.hasToken(JsonToken.VALUE_STRING)) {
+                        tokens.streamReadConstraints().validateStringLength(tokens.getTextLength());
+                    }
                     if (tokens.getParsingContext().getNestingDepth() > DefaultReadLimits.SAFE_DEPTH) {
                         return true;
                     }

@@ -96,6 +96,10 @@ final class Deployment {
         final Map<String, Transport> transports = new LinkedHashMap<>();
         Discovery list = () -> Mono.fromSupplier(() -> Set.copyOf(listed));
         int hangingRequests;
+
+        /** Each task of the apply thread waits this long, as behind a call that occupies the thread. */
+        Duration applyDelay = Duration.ZERO;
+
         private boolean isDead;
 
         private Pod(int version) {
@@ -136,10 +140,10 @@ final class Deployment {
         }
 
         private NodeThreads threads() {
-            Scheduler cpu = new MortalThreads(time, () -> !isDead);
+            Scheduler cpu = new MortalThreads(time, () -> !isDead, () -> Duration.ZERO);
             return new NodeThreads(
                     cpu,
-                    cpu,
+                    new MortalThreads(time, () -> !isDead, () -> applyDelay),
                     cpu,
                     cpu,
                     Disposables.never(),
@@ -251,11 +255,13 @@ final class Deployment {
     }
 
     void awaitGroup(List<Pod> all) {
+        int voters = Math.min(maxVoters, store != null && all.size() == 2 ? 2 : all.size() - 1 + all.size() % 2);
         until(() -> all.stream().anyMatch(Pod::leads)
                 && all.stream()
                         .allMatch(pod -> pod.group().status().phase() == DiscoveryStatus.Phase.MEMBER
                                 && pod.node.membership().members().size() == all.size()
-                                && voters(pod) == Math.min(maxVoters, all.size() - 1 + all.size() % 2)));
+                                && voters(pod) == voters
+                                && (store == null || !pod.groups.isEmpty())));
         pass(Duration.ofSeconds(1));
     }
 
@@ -317,10 +323,10 @@ final class Deployment {
     }
 
     /** Runs no task once the process is dead. */
-    private record MortalThreads(Scheduler time, BooleanSupplier lives) implements Scheduler {
+    private record MortalThreads(Scheduler time, BooleanSupplier lives, Supplier<Duration> lag) implements Scheduler {
         @Override
         public Disposable schedule(Runnable task) {
-            return schedule(task, 0, TimeUnit.NANOSECONDS);
+            return schedule(task, lag.get().toNanos(), TimeUnit.NANOSECONDS);
         }
 
         @Override
@@ -342,7 +348,9 @@ final class Deployment {
             return new Worker() {
                 @Override
                 public Disposable schedule(Runnable task) {
-                    return worker.schedule(whileAlive(task));
+                    return lag.get().isZero()
+                            ? worker.schedule(whileAlive(task))
+                            : schedule(task, lag.get().toNanos(), TimeUnit.NANOSECONDS);
                 }
 
                 @Override

@@ -256,6 +256,19 @@ class HaltedStateTest {
     }
 
     @Test
+    void aStopWaitsForARebuildThatOccupiesTheApplyThread() {
+        Pod pod = pods.bootstrap(1).get(0);
+        write(pod, "kept");
+        pod.state.endOfRestore = Mono.delay(Duration.ofSeconds(6), pods.time).then();
+        poison();
+        pod.applyDelay = Duration.ofMillis(1_200);
+        stop(List.of(pod));
+        pod.applyDelay = Duration.ZERO;
+
+        assertThat(wordsOfTheNextGroup()).containsExactly("kept");
+    }
+
+    @Test
     void aStopThatCannotWaitForTheRebuildSaysSoAndSavesNoHalfState() {
         Pod pod = pods.bootstrap(1).get(0);
         write(pod, "saved");

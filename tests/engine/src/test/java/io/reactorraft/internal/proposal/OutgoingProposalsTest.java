@@ -104,6 +104,18 @@ class OutgoingProposalsTest {
     }
 
     @Test
+    void aProposalDoesNotLeaveWhenTooLittleTimeIsLeftForItsAnswer() {
+        Runnable drain = cluster.network.stalls.fill(address);
+        Told<Applied<Long>> write = Told.of(node.propose("late"));
+        cluster.pass(VirtualCluster.CONFIG.requestTimeout().minus(TICK.multipliedBy(2)));
+        drain.run();
+        cluster.pass(TICK);
+
+        assertThat(write.error()).isInstanceOf(RaftException.Overloaded.class);
+        assertThat(cluster.applied(leader)).isEmpty();
+    }
+
+    @Test
     void aProposalThatWaitsIsToldThatItsNodeHasStopped() {
         cluster.network.stalls.fill(address);
         Told<Applied<Long>> write = Told.of(node.propose("a")).after(cluster);

@@ -121,10 +121,12 @@ final class Failover {
         return WINDOW_MILLIS + (world.percent(60) ? 0 : world.between(0, 30_000));
     }
 
-    /** The far instances stand still until the promotion. Answers may wait in their sockets, and their monotonic clocks may stop. */
+    /** The far instances stand still until the promotion. They stop between any two events, so an answer may wait in their queues, and their monotonic clocks may stop. */
     private void sleepThrough(List<Instance> far, long millis) {
         world.longestTravel(Stage.nanos(150));
         stage.pass(world.between(400, 1_400));
+        long[] events = {world.between(0, 100)};
+        stage.awaitMoment(1_000, () -> events[0]-- == 0);
         long nanos = Stage.nanos(millis + world.between(400, 700));
         boolean isSuspended = world.percent(30);
         far.forEach(each -> {

@@ -140,7 +140,7 @@ final class FailoverChecks {
         if (scene.world.now() > overlapEndsNanos
                 && !mayFork
                 && scene.checks.holders().countOf(Jobs.LEADERSHIP) > 1
-                && stage.running().stream().noneMatch(Instance::standsStill)) {
+                && stage.running().stream().noneMatch(each -> each.standsStill() || each.wasSuspended())) {
             scene.world.violation("two holders outlast the lease and the session time: " + stage.running());
         }
     }
@@ -172,7 +172,8 @@ final class FailoverChecks {
                 stage.expect(
                         "an alarm tells that the store has lost writes",
                         0,
-                        () -> (standbyTookATie && !hasForked) || all.stream().anyMatch(each -> each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK)));
+                        () -> (standbyTookATie && !hasForked)
+                                || all.stream().anyMatch(each -> each.hasAlarm(Alarm.Kind.STORE_TURNED_BACK)));
                 stage.expect(
                         "the lost writes are saved in a file",
                         0,

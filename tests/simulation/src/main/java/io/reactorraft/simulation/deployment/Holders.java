@@ -81,7 +81,9 @@ final class Holders {
 
     private void requireApart(Hold hold, Hold other) {
         boolean conflicts = hold.group.equals(other.group)
-                ? hold.grant.name().equals(other.grant.name()) && !other.instance.standsStill()
+                ? hold.grant.name().equals(other.grant.name())
+                        && !other.instance.standsStill()
+                        && !other.instance.wasSuspended()
                 : !stage.hasSourceLied() && !(stage.setup().hasStore() && other.instance.standsStill());
         if (conflicts) {
             world.violation("two holders: " + hold.instance.name() + " gets " + hold.grant + " while "

@@ -46,6 +46,7 @@ final class Instance {
     private long term;
     private long wakesNanos = Long.MIN_VALUE / 2;
     private boolean isStopping;
+    private boolean wasSuspended;
 
     /**
      * What the controller gives an instance.
@@ -184,8 +185,13 @@ final class Instance {
     /** As {@link #pause}, and its monotonic clock stands still too. No lock is safe against that. */
     void suspend(long nanos) {
         world.tell(name, () -> "is suspended");
+        wasSuspended = true;
         process.suspend(nanos);
         pause(nanos);
+    }
+
+    boolean wasSuspended() {
+        return wasSuspended;
     }
 
     boolean standsStill() {

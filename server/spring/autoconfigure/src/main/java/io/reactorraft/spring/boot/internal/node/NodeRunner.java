@@ -40,6 +40,9 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
     /** What the last member may need beyond its grace, to put the state into its store. */
     private static final Duration LAST_SAVE = Duration.ofSeconds(10);
 
+    /** A halted node with a discovery may take this much longer to stop, while it rebuilds its state. */
+    private static final Duration LAST_REBUILD = Duration.ofSeconds(10);
+
     private final RaftNode<?, ?> node;
     private final KeepAlive keepAlive = new KeepAlive();
     private final Timeouts timeouts;
@@ -280,7 +283,10 @@ public final class NodeRunner implements Runner, SmartLifecycle, DisposableBean 
         stopped = true;
         NODES.remove(this);
         keepAlive.end();
-        return node.stop().timeout(timeouts.stop().plus(hasStore() ? LAST_SAVE : Duration.ZERO), Mono.empty());
+        Duration limit = timeouts.stop()
+                .plus(node.selfManaged().isPresent() ? LAST_REBUILD : Duration.ZERO)
+                .plus(hasStore() ? LAST_SAVE : Duration.ZERO);
+        return node.stop().timeout(limit, Mono.empty());
     }
 
     @Override
