@@ -223,7 +223,7 @@ public final class MemberLease implements GroupLease {
 
     @Override
     public void keepContact() {
-        store.record().expectOtherWriter();
+        store.record().forgetOwnWrite();
         if (!store.window().isYoungerThan(CONTACT_OVERDUE)) {
             context.control().post(() -> {
                 if (!isAskingOutOfTurn && !hasEnded) {

@@ -177,6 +177,7 @@ final class Renewals {
         work.update(known.filter(seen -> seen.mayBeRenewedBy(group, term, member.id()))
                 .flatMap(this::write)
                 .doOnError(store.health()::failed)
+                .doOnError(error -> shared.forgetOwnWrite())
                 .onErrorComplete()
                 .then(Mono.defer(() -> {
                     thisTry.tryEmitEmpty();

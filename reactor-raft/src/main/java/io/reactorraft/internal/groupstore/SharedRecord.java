@@ -75,8 +75,8 @@ public final class SharedRecord {
         return Mono.defer(() -> latest.version() == writtenVersion ? Mono.just(latest) : read());
     }
 
-    /** Notes that another member leads, so this instance's latest write is out of date. Any thread may call this. */
-    void expectOtherWriter() {
+    /** Has the next write begin with a read, after a failure or because another member leads. Any thread may call this. */
+    void forgetOwnWrite() {
         writtenVersion = -1;
     }
 

@@ -242,14 +242,19 @@ final class MembershipRun<C, R> {
     /** Emits when the member ends because its group has removed or refused it. Any other failure ends the node. */
     private Mono<EndOfMembership> endOf(LocalNode<C, R> node) {
         return node.closed()
-                .map(ending -> "was removed from its group")
+                // Nobody can remove the only voter, unless another member has continued alone beside it.
+                .map(ending -> new EndOfMembership("was removed from its group", null, isOnlyVoter(node)))
                 .doOnError(
                         MembershipRun::isAddressRefusal,
                         error -> instanceState.reachability().refusedAsUnreachable())
                 .onErrorResume(
-                        MembershipRun::isRefusal, error -> Mono.just("is refused by its group: " + error.getMessage()))
-                .map(reason -> new EndOfMembership(reason, null))
+                        MembershipRun::isRefusal,
+                        error -> Mono.just(new EndOfMembership("is refused by its group: " + error.getMessage(), null)))
                 .publishOn(instance.control());
+    }
+
+    private boolean isOnlyVoter(LocalNode<C, R> node) {
+        return node.applier().view().roster().voters().equals(Set.of(id));
     }
 
     private static boolean isRefusal(Throwable error) {
@@ -287,8 +292,18 @@ final class MembershipRun<C, R> {
                 .publishOn(instance.control())
                 .doOnSuccess(instanceState.machines()::take)
                 .then(younger == null ? Mono.empty() : save(younger))
-                .then(ending.hasOtherHistory() ? instanceState.machines().discard(id) : Mono.empty())
+                .then(Mono.defer(() -> ending.hasOtherHistory() || node.isQuarantined() ? leaveFork() : Mono.empty()))
                 .doOnSuccess(done -> forgetPeers(node));
+    }
+
+    /** Raises the alarm and sets the state aside, after the store has let both of two voters continue alone. */
+    private Mono<Void> leaveFork() {
+        StoreAccess store = instanceState.store();
+        if (store == null) {
+            return Mono.empty();
+        }
+        store.health().turnedBack("has let two voters continue alone, so it has lost a write");
+        return instanceState.machines().discard(id);
     }
 
     /** Drops the metrics of the former peers. Ids are never reused, so these metrics would otherwise pile up. */

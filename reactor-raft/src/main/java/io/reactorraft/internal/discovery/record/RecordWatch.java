@@ -159,7 +159,6 @@ public final class RecordWatch {
         if (!isLeaderlessForLong() || !isRenewed || !(lease.isRefused() || member.isQuarantined())) {
             return null;
         }
-        store.health().turnedBack("has let two voters continue alone, so it has lost a write");
         return new EndOfMembership(
                 "gives its group up, because another leader continues the group with another history", null, true);
     }

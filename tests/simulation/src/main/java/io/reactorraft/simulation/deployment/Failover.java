@@ -178,6 +178,10 @@ final class Failover {
             scene.faults.heal();
         }
         checks.expectOneLeader();
+        // A newcomer that could never reach the group leaves the takeover to others for a long time.
+        if (stage.running().stream().allMatch(each -> each.status().group() == null)) {
+            stage.await(120_000, () -> stage.running().stream().anyMatch(Instance::leads));
+        }
         scene.recover();
         checks.expectOneHistory();
     }

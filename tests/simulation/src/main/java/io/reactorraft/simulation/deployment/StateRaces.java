@@ -97,7 +97,8 @@ final class StateRaces {
         boolean isHeld = scene.stage.awaitMoment(TAKEOVER_MILLIS, scene.store::holdsAny);
         scene.stage.pass(3_200);
         scene.store.release();
-        scene.stage.expect("the founder finds its own replace", 3_000, founder::leads);
+        // The founder restores its state twice, and must not wait for a lease.
+        scene.stage.expect("the founder finds its own replace", 1_500 + 2 * Setup.SLOW_RESTORE_MILLIS, founder::leads);
         scene.recoverWith(saved);
         return isHeld;
     }
