@@ -57,7 +57,7 @@ class DocumentedLimitsTest {
                                                 "io\\.reactorraft(\\.core|\\.replicated|\\.rsocket|\\.wal)?(\\.internal\\..*)?"))
                         .flatMap(type -> type.getFields().stream())
                         .filter(field -> field.getName().matches("[A-Z_]+"))
-                        .filter(field -> List.of("int", "long")
+                        .filter(field -> List.of("int", "long", Duration.class.getName())
                                 .contains(field.getRawType().getName()))
                         .collect(Collectors.groupingBy(
                                 JavaField::getName,
@@ -68,10 +68,15 @@ class DocumentedLimitsTest {
         try {
             Field field = constant.reflect();
             field.setAccessible(true);
-            return ((Number) field.get(null)).doubleValue();
+            return numberOf(field.get(null));
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
         }
+    }
+
+    /** A time counts in seconds. */
+    private static double numberOf(Object value) {
+        return value instanceof Duration time ? time.toMillis() / 1e3 : ((Number) value).doubleValue();
     }
 
     /** What the setting of this name is by default, in seconds where it is a time. */
@@ -85,8 +90,7 @@ class DocumentedLimitsTest {
 
     private static double value(Object config, Method getter) {
         try {
-            Object value = getter.invoke(config);
-            return value instanceof Duration time ? time.toMillis() / 1e3 : ((Number) value).doubleValue();
+            return numberOf(getter.invoke(config));
         } catch (ReflectiveOperationException impossible) {
             throw new LinkageError(impossible.getMessage(), impossible);
         }
