@@ -46,6 +46,7 @@ class BoardControllerTest {
     void theBoardComesFirstAndThenEachMessageThatWasNotRejected() {
         post("earlier");
         String[] position = new String[1];
+        BoardClient.Event[] received = new BoardClient.Event[1];
         board.events(null)
                 .as(StepVerifier::create)
                 .assertNext(
@@ -57,10 +58,12 @@ class BoardControllerTest {
                     raft.moveLeadershipTo("n2");
                     position[0] = post(" two\n\nid: lines ü");
                 })
-                .assertNext(next ->
-                        assertThat(next).isEqualTo(new BoardClient.Event(position[0], "message [ two\n\nid: lines ü]")))
+                .consumeNextWith(next -> received[0] = next)
                 .thenCancel()
                 .verify(SOON);
+
+        // The event may arrive before the answer to its post, so the two are compared at the end.
+        assertThat(received[0]).isEqualTo(new BoardClient.Event(position[0], "message [ two\n\nid: lines ü]"));
     }
 
     @Test
