@@ -131,9 +131,9 @@
     <surefire.jvm.flags/>
     <!-- Most tests end before the optimizing compiler and G1 pay off. The full campaigns set this empty. -->
     <surefire.jit.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</surefire.jit.flags>
-    <!-- JUnit tags. Tests that take long are campaigns, and run with the profile of this name. -->
+    <!-- JUnit tags. The profiles "slow" and "campaigns" run the tests that are left out here. -->
     <test.groups/>
-    <test.excludedGroups>campaign</test.excludedGroups>
+    <test.excludedGroups>slow,campaign</test.excludedGroups>
     <test.reports>target/surefire-reports</test.reports>
     <!-- When one test counts as hanging, and after how many seconds its whole JVM does. -->
     <test.timeout>15m</test.timeout>
@@ -899,14 +899,8 @@
   <profiles>
     <profile>
       <!-- What our CI asks of the code: formatter, Checkstyle, Error Prone and NullAway, and no warning. They are tied to
-           the compiler of JDK 17; with any other JDK the build only compiles, whatever that compiler warns of. -->
+           the compiler of JDK 17. Without this profile the build only compiles, whatever the compiler warns of. -->
       <id>checks</id>
-      <activation>
-        <jdk>17</jdk>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>
@@ -961,7 +955,7 @@
       </build>
     </profile>
     <profile>
-      <!-- With -Dquick the build only compiles and packs the product: no tests and no checks. -->
+      <!-- With -Dquick the build only compiles and packs the product, without tests. -->
       <id>quick</id>
       <activation>
         <property>
@@ -979,6 +973,15 @@
       <modules>
         <module>tests/benchmarks/peers</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- Runs the tests with the tag "slow", and no others. -->
+      <id>slow</id>
+      <properties>
+        <test.groups>slow</test.groups>
+        <test.excludedGroups>campaign</test.excludedGroups>
+        <test.reports>target/slow-reports</test.reports>
+      </properties>
     </profile>
     <profile>
       <!-- Runs the tests with the tag "campaign", and no others. -->
