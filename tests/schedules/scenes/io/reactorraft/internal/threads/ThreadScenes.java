@@ -10,37 +10,17 @@ import io.reactorraft.proto.ConfState;
 import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.SnapshotMetadata;
+import io.reactorraft.spi.RaftSchedulers;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import reactor.core.Disposable;
-import reactor.core.Disposables;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.scheduler.Scheduler;
 
 /** Each public method is a scene that Fray runs under many schedules. A lost task or wake-up shows as a deadlock. */
 public final class ThreadScenes {
-
-    /** Timers that never fire: no scene may depend on them. */
-    private static final Scheduler NO_TIMERS = new Scheduler() {
-        @Override
-        public Disposable schedule(Runnable task) {
-            throw new AssertionError("only timers");
-        }
-
-        @Override
-        public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
-            return Disposables.single();
-        }
-
-        @Override
-        public Worker createWorker() {
-            throw new AssertionError("only timers");
-        }
-    };
 
     private static void check(boolean holds, String what) {
         if (!holds) {
@@ -68,7 +48,7 @@ public final class ThreadScenes {
 
     /** Each task of a crew runs once, without the help of a timer. */
     public static void crew() throws Exception {
-        NodeCrew crew = new NodeCrew("crew", NO_TIMERS);
+        NodeCrew crew = new NodeCrew("crew", RaftSchedulers.timers());
         Scheduler apply = crew.duty(true);
         Scheduler tell = crew.duty(false);
         AtomicInteger ran = new AtomicInteger();
@@ -95,7 +75,7 @@ public final class ThreadScenes {
 
     /** An interrupt that ends one duty does not reach a task of the other. */
     public static void crewInterrupt() throws Exception {
-        NodeCrew crew = new NodeCrew("crew", NO_TIMERS);
+        NodeCrew crew = new NodeCrew("crew", RaftSchedulers.timers());
         Scheduler apply = crew.duty(true);
         Scheduler tell = crew.duty(false);
         CountDownLatch told = new CountDownLatch(2);
@@ -118,7 +98,7 @@ public final class ThreadScenes {
 
     /** A serial queue runs each task once, one at a time and in its caller's order, also while the queue ends. */
     public static void serialQueue() throws Exception {
-        NodeCrew crew = new NodeCrew("crew", NO_TIMERS);
+        NodeCrew crew = new NodeCrew("crew", RaftSchedulers.timers());
         Scheduler apply = crew.duty(true);
         SerialQueue queue = new SerialQueue(apply);
         Alone alone = new Alone();
