@@ -72,7 +72,7 @@ public final class Chromium implements AutoCloseable {
                         .map(folder -> Path.of(folder, name)))
                 .filter(Files::isExecutable)
                 .findFirst();
-        assumeTrue(binary.isPresent(), "skipped: no Chromium is installed (" + String.join(", ", NAMES) + ")");
+        assumeTrue(binary.isPresent(), "no Chromium is installed (" + String.join(", ", NAMES) + ")");
         try {
             return new Chromium(binary.orElseThrow(), profile);
         } catch (IOException failed) {

@@ -31,7 +31,7 @@ public final class Namespaces implements AutoCloseable {
             addresses.forEach(this::join);
         } catch (IllegalStateException cannot) {
             close();
-            assumeTrue(false, "skipped: this machine makes no network namespaces: " + cannot.getMessage());
+            assumeTrue(false, "this machine makes no network namespaces: " + cannot.getMessage());
         }
     }
 
