@@ -67,6 +67,17 @@ class PagesTest {
                 .isSubsetOf(tests);
     }
 
+    @Test
+    void everySourceFileThatAPageNamesByItsPathExists() {
+        Pattern path = Pattern.compile(
+                "(?<![\\w./-])(?:reactor-raft|rsocket-transport|wal|server|tests)/[\\w./-]+\\.(?:java|patch|go)\\b");
+        assertThat(Pages.files(Pages.ROOT.resolve("server/docs"), ".md").stream()
+                        .flatMap(page -> path.matcher(Pages.read(page)).results())
+                        .map(found -> Pages.ROOT.resolve(found.group())))
+                .isNotEmpty()
+                .allSatisfy(file -> assertThat(file).exists());
+    }
+
     private static void check(Path page, MatchResult link) {
         Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
         assertThat(Files.exists(target)).as(page + ": " + link.group()).isTrue();
