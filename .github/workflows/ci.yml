@@ -4,7 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  # These two run the full campaigns.
+  # These two run the full tier.
   schedule:
     - cron: '17 2 * * 6'
   workflow_dispatch:
@@ -12,10 +12,36 @@ on:
 permissions:
   contents: read
 
+env:
+  TIER: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--full' || '' }}
+
 jobs:
-  ci:
+  # The script names its steps, so this workflow cannot leave one out.
+  plan:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 360 || 60 }}
+    timeout-minutes: 5
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+      minutes: ${{ env.TIER == '--full' && 350 || 120 }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: |
+          steps=$(.ci/run ${TIER:+"$TIER"} --list | jq -Rnc '[inputs]')
+          echo "steps=$steps" >> "$GITHUB_OUTPUT"
+
+  step:
+    name: ${{ matrix.step }}
+    needs: plan
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ fromJSON(needs.plan.outputs.minutes) }}
+    strategy:
+      fail-fast: false
+      matrix:
+        step: ${{ fromJSON(needs.plan.outputs.steps) }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -24,18 +50,35 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          # The last version is the default, and the static checks need JDK 17. A user's build is tried on JDK 25.
+          # The last version is the default, and the static checks need JDK 17.
           java-version: |
             25
             17
           cache: maven
-      - run: JDKS="$JAVA_HOME_25_X64" .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--full' || '' }}
+      # The script fetches Kubernetes' controllers with micromamba, and Gradle if that is missing.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: tests/simulation/fetch-scripts
+      # Torture and the tests with partitions need root. Maven still uses the repository that is cached for this user.
+      - name: Run the step
+        env:
+          STEP: ${{ matrix.step }}
+        run: |
+          sudo --preserve-env env "PATH=$PATH" "MAVEN_OPTS=-Duser.home=$HOME" "JDK25=$JAVA_HOME_25_X64" \
+            "JDKS=$JAVA_HOME $JAVA_HOME_25_X64" .ci/run ${TIER:+"$TIER"} "$STEP"
+      - name: Make root's files readable for the cache and the logs
+        if: always()
+        run: |
+          sudo find . ~/.m2 -xdev -user root -exec chown -h "$USER" {} +
+          sudo find /tmp -xdev -path '/tmp/junit*' -exec chown -h "$USER" {} +
       - if: failure() || cancelled()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs
+          name: logs-${{ matrix.step }}
           path: |
             **/target/*-reports/*.txt
+            tests/schedules/target/reports/*.txt
             /tmp/junit*/**/*.log
             /tmp/junit*/**/*.out
             /tmp/junit*/**/*.err

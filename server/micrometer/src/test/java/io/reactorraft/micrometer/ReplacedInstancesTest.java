@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.rsocket.RSocketTransport;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.testkit.FreePorts;
@@ -28,22 +29,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * What a self-managing group costs over time and at rest: real nodes, with their ports and logs, in this JVM. Each test takes minutes,
- * and runs only if its property is set: {@code -Dreplaced.instances=500}, {@code -Didle.instances=30}.
+ * What a self-managing group costs over time and at rest: real nodes, with their ports and logs, in this JVM. Each test takes minutes.
+ * The properties {@code replaced.instances} and {@code idle.instances} set their sizes.
  */
-@Tag("campaign")
+@FullCampaign
 @Timeout(value = 12, unit = TimeUnit.HOURS) // each step has a limit of its own
 class ReplacedInstancesTest {
-    private static final int REPLACED = Integer.getInteger("replaced.instances", 0);
+    private static final int REPLACED = Integer.getInteger("replaced.instances", 500);
     private static final Path FILE_DESCRIPTORS = Path.of("/proc/self/fd");
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -80,7 +79,6 @@ class ReplacedInstancesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "replaced.instances", matches = "\\d+")
     void nothingGrowsWithReplacedInstances() {
         grow(SIZE);
         replace(1, REPLACED / 10);
@@ -99,9 +97,8 @@ class ReplacedInstancesTest {
 
     /** A measurement for the page on deployment. */
     @Test
-    @EnabledIfSystemProperty(named = "idle.instances", matches = "\\d+")
     void anIdleGroupHasFewConnections() {
-        int size = Integer.getInteger("idle.instances");
+        int size = Integer.getInteger("idle.instances", 30);
         Duration time = Duration.ofSeconds(Integer.getInteger("idle.seconds", 60));
         Footprint before = footprint();
         grow(size);
