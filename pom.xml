@@ -128,6 +128,10 @@
 
     <!-- Chronicle maps memory through JDK internals; see wal/src/main/java/io/reactorraft/wal/internal/jvm/JvmFlags.java. -->
     <chronicle.jvm.flags>--add-opens java.base/java.lang.reflect=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Dchronicle.disk.monitor.disable=true</chronicle.jvm.flags>
+    <!-- BlockHound adds methods to classes of the JDK. Java would warn of that in each JVM. -->
+    <blockhound.jvm.flags>-XX:-PrintWarnings -XX:+AllowRedefinitionToAddDeleteMethods</blockhound.jvm.flags>
+    <!-- Netty, Protobuf, Chronicle and the tools for tests use what newer JDKs warn of. JvmFlagsTest checks a JVM without flags. -->
+    <surefire.jdk.flags>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</surefire.jdk.flags>
     <surefire.jvm.flags/>
     <!-- Most tests end before the optimizing compiler and G1 pay off. The full campaigns set this empty. -->
     <surefire.jit.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</surefire.jit.flags>
@@ -135,6 +139,8 @@
     <test.groups/>
     <test.excludedGroups>slow,campaign</test.excludedGroups>
     <test.reports>target/surefire-reports</test.reports>
+    <!-- Whether the tests start servers so often that an archive of their classes saves time. -->
+    <test.classArchive>false</test.classArchive>
     <!-- When one test counts as hanging, and after how many seconds its whole JVM does. -->
     <test.timeout>15m</test.timeout>
     <surefire.timeout>3000</surefire.timeout>
@@ -584,7 +590,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>${surefire.jit.flags} ${surefire.jvm.flags}</argLine>
+            <argLine>${surefire.jit.flags} ${surefire.jdk.flags} ${surefire.jvm.flags}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
@@ -975,12 +981,25 @@
       </modules>
     </profile>
     <profile>
+      <!-- A test that -Dtest names runs even if it is slow. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excludedGroups>campaign</test.excludedGroups>
+      </properties>
+    </profile>
+    <profile>
       <!-- Runs the tests with the tag "slow", and no others. -->
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
         <test.excludedGroups>campaign</test.excludedGroups>
         <test.reports>target/slow-reports</test.reports>
+        <test.classArchive>true</test.classArchive>
       </properties>
     </profile>
     <profile>
@@ -990,6 +1009,7 @@
         <test.groups>campaign</test.groups>
         <test.excludedGroups/>
         <test.reports>target/campaign-reports</test.reports>
+        <test.classArchive>true</test.classArchive>
       </properties>
     </profile>
     <profile>

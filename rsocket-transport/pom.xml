@@ -17,8 +17,7 @@
     <!-- Most of these tests wait for something most of their time: three classes wait at once, each in a JVM of its own. -->
     <forkCount>3</forkCount>
     <!-- Every buffer is tracked; NothingIsLeftTest reads what the detector says. -->
-    <!-- BlockHound adds to classes of the JDK. -->
-    <surefire.jvm.flags>-Dio.netty.leakDetection.level=paranoid -XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
+    <surefire.jvm.flags>-Dio.netty.leakDetection.level=paranoid ${blockhound.jvm.flags}</surefire.jvm.flags>
   </properties>
 
   <dependencies>

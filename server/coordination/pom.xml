@@ -14,8 +14,7 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.coordination</module.name>
-    <!-- BlockHound adds to classes of the JDK. -->
-    <surefire.jvm.flags>-XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
+    <surefire.jvm.flags>${blockhound.jvm.flags}</surefire.jvm.flags>
     <!-- Its tests compute, each on one thread: two classes run at once, each in a JVM of its own. -->
     <forkCount>2</forkCount>
   </properties>

@@ -17,8 +17,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <!-- Most of these tests wait for something most of their time: three classes wait at once, each in a JVM of its own. -->
     <forkCount>3</forkCount>
-    <!-- BlockHound adds to classes of the JDK. -->
-    <surefire.jvm.flags>${chronicle.jvm.flags} -XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
+    <surefire.jvm.flags>${chronicle.jvm.flags} ${blockhound.jvm.flags}</surefire.jvm.flags>
     <main.class>io.reactorraft.server.RaftServer</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>

@@ -12,8 +12,7 @@
   <description>Real processes, real files, real sockets</description>
 
   <properties>
-    <!-- BlockHound adds to classes of the JDK. -->
-    <surefire.jvm.flags>${chronicle.jvm.flags} -XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
+    <surefire.jvm.flags>${chronicle.jvm.flags} ${blockhound.jvm.flags}</surefire.jvm.flags>
     <!-- Most tests wait for clusters most of the time. -->
     <forkCount>3</forkCount>
     <main.class>io.reactorraft.torture.TortureMain</main.class>
@@ -136,6 +135,7 @@
         <configuration>
           <systemPropertyVariables>
             <raft.server.jar>${project.basedir}/../../server/raft-server/target/raft-server.jar</raft.server.jar>
+            <raft.class.archive>${test.classArchive}</raft.class.archive>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ class OldTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientHelloOfTls12IsAnswered() throws IOException {
         try (Cluster cluster = cluster()) {
             TransportNode a = cluster.start("a");

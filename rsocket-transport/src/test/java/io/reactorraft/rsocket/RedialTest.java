@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RedialTest {
@@ -71,6 +72,7 @@ class RedialTest {
     }
 
     @Test
+    @Tag("slow")
     void aHangingPeerIsDetectedThoughItsConnectionsStayOpen() {
         CountDownLatch hang = new CountDownLatch(1);
         try (LogCapture reactor = LogCapture.of("reactor.core");

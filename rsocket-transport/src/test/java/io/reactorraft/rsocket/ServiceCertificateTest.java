@@ -6,7 +6,6 @@ import io.reactorraft.Discovery;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
-import io.reactorraft.harness.Campaigns;
 import io.reactorraft.rsocket.fixtures.TestCertificates;
 import io.reactorraft.testkit.FreePorts;
 import io.reactorraft.testkit.InMemoryLogStore;
@@ -18,11 +17,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
+@Tag("slow")
 class ServiceCertificateTest {
 
     private static final String SERVICE = "orders-raft.shop.svc.cluster.local";
@@ -78,8 +79,7 @@ class ServiceCertificateTest {
         old.ready().block(Cluster.SOON);
         String founder = old.id();
 
-        List<RSocketTransportConfig> rollouts = List.of(both, secured, both, Cluster.PATIENT);
-        for (RSocketTransportConfig config : rollouts.subList(0, Campaigns.areFull() ? 4 : 2)) {
+        for (RSocketTransportConfig config : List.of(both, secured, both, Cluster.PATIENT)) {
             RaftNode<Void, Void> next = start(config);
             assertThat(next.selfManaged()
                             .orElseThrow()

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
@@ -17,6 +18,7 @@ import reactor.test.StepVerifier;
 import reactor.util.retry.Retry;
 
 /** Whatever hangs, on real threads, a stop ends within its grace. */
+@Tag("slow")
 class HangingNodeTest {
 
     /** What is not held up takes less than this on any machine; what hangs, hangs for longer. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A process is killed at any moment while members join, catch up by snapshots, get their votes and leave: the group comes to
  * where it was told to, and everything acknowledged is there.
  */
+@Tag("slow")
 class KilledAtAnyMomentTest {
 
     /** Snapshots all the time, and hardly any log behind them. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -20,6 +21,7 @@ class BrokenPagesTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void filesThatWereCutShortEndTheLogAndNotTheProcess() throws Exception {
         String said = new OtherJvm().run(CutShort.class, directory).last();
 

@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -178,6 +179,7 @@ class FullDiskTest {
 
     /** The log has kept handles for itself. Where these are not enough it refuses entries until there are more. */
     @Test
+    @Tag("slow")
     void aProcessWithoutFileHandlesIsToldSoAndLosesNoLog(@TempDir Path other) throws Exception {
         assertThat(new OtherJvm()
                         .within("sh", "-c", "ulimit -n 300 && exec \"$@\"", "sh")

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,7 @@ class OddDocumentsTest {
 
     /** Chronicle's head of a file is its first document. The start passes over it. */
     @Test
+    @Tag("slow")
     void noFlippedByteOfChroniclesHeadHidesAnEntry() throws IOException {
         ChronicleLogStore store = Logs.open(directory, Logs.SMALL.withCacheBytes(0));
         for (long index = 1; index <= 8; index++) {

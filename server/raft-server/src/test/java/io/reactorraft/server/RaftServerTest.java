@@ -6,6 +6,7 @@ import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The process itself, where no locale is set. */
@@ -23,6 +24,7 @@ class RaftServerTest {
     }
 
     @Test
+    @Tag("slow")
     void theUnicodeReplacementCharacterIsAKeyLikeAnyOther() throws Exception {
         Ran ran = put("C.UTF-8", "\\357\\277\\275");
         assertThat(ran.code).as(ran.err).isEqualTo(5);

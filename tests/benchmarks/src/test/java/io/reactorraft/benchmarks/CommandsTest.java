@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,7 @@ class CommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void theLogIsMeasuredBesideAPlainFile(@TempDir Path directory) {
         int code =
                 execute("log", "--entries", "4", "--seconds", "1", "--read-back", "2", "--dir", directory.toString());

@@ -8,12 +8,14 @@ import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A follower is given far more at once than its socket takes, over real connections. */
+@Tag("slow")
 class BurstAtAFollowerTest {
     private static final int COMMANDS = 256;
 

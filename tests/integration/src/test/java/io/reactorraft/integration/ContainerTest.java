@@ -43,7 +43,7 @@ class ContainerTest {
 
     @Test
     void aReadOnlyRootNoHomeAndAnotherUserAreEnough() throws IOException {
-        assumeTrue(mayMount(), "skipped: needs root and unshare");
+        assumeTrue(mayMount(), "needs root and unshare");
         String recipe = Files.readString(RECIPE).replace("\\\n", "").replace("/app/", directory + "/");
         String user = only(recipe, "USER (\\d+):");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));

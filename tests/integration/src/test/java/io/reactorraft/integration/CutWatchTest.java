@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A watch that is cut after each event loses and doubles nothing, also in the middle of a transaction. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class CutWatchTest {
     private static final String PREFIX = "in/";
 

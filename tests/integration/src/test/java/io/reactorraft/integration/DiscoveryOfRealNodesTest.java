@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import reactor.util.retry.Retry;
 
 @ExtendWith(NothingBlocks.class)
 @DisplayName("Nodes with a discovery, over sockets and files")
+@Tag("slow")
 class DiscoveryOfRealNodesTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);

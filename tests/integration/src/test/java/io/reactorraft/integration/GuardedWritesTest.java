@@ -23,6 +23,7 @@ import reactor.core.publisher.Mono;
 
 /** The store refuses the write of a holder that has lost its lock, and a refusal stays a refusal when the write is sent again. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class GuardedWritesTest {
     private ServersForClients servers;
     private MemberProcesses members;

@@ -10,10 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a backup and a cluster that begins anew keep: deadlines, but neither the keys of sessions nor values that were compacted away. */
+@Tag("slow")
 class KeysInBackupsTest {
     private static final String SECRET = "a-value-that-must-go";
 

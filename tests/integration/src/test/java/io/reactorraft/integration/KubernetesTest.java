@@ -190,7 +190,7 @@ class KubernetesTest {
     }
 
     private void startThree(String certs) throws IOException {
-        assumeTrue(run("unshare", "--mount", "true").isEmpty(), "skipped: names of their own need root and unshare");
+        assumeTrue(run("unshare", "--mount", "true").isEmpty(), "names of their own need root and unshare");
         List<Integer> free = FreePorts.find(4);
         List.of("7001", "8001", "9001", "9101")
                 .forEach(port -> ports.put(port, free.get(ports.size()).toString()));

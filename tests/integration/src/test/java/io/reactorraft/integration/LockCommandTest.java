@@ -136,7 +136,7 @@ class LockCommandTest {
     void asProcessOneItWaitsForOrphans() {
         List<String> command = new ArrayList<>(List.of("unshare", "--pid", "--kill-child", "--mount-proc"));
         try (ServerProcess probe = run("sh", "-c", quoted(command) + " true")) {
-            assumeTrue(probe.awaitExit(SOON) == 0, "skipped: needs root and unshare");
+            assumeTrue(probe.awaitExit(SOON) == 0, "needs root and unshare");
         }
         command.addAll(lock("init", "sh", "-c", "echo $PPID; (setsid sh -c 'sleep 1; echo late' &)"));
         try (ServerProcess ran = run(command)) {

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** Members with sockets, files and TLS need none of Reactor's shared schedulers. */
+@Tag("slow")
 class MembersOnFullSchedulersTest {
     private static final Duration VALID = Duration.ofDays(100);
     private static final int ROWS = 10;

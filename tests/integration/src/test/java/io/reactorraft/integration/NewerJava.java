@@ -23,6 +23,6 @@ final class NewerJava {
                 return home.toPath();
             }
         }
-        return abort("skipped: /usr/lib/jvm has no Java 25");
+        return abort("/usr/lib/jvm has no Java 25");
     }
 }

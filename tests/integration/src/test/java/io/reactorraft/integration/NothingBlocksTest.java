@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -107,6 +108,7 @@ class NothingBlocksTest {
     }
 
     @Test
+    @Tag("slow")
     void threeMembersDoAllTheyCanAndNoneOfItBlocks() {
         Trio trio = new Trio(directory);
         trio.start();

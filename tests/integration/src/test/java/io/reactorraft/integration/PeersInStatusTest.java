@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code /v1/status} tells how each member is, as far as the node that is asked can know. */
+@Tag("slow")
 class PeersInStatusTest {
     private static final Duration SOON = ServerCluster.SOON;
 

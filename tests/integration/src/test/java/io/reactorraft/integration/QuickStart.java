@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How tests start a server's jar. They do so hundreds of times, and an archive of its classes halves the work of a start. The first JVM that
- * needs the archive makes it for all others.
+ * How tests start a server's jar. The slow tests and the campaigns do so hundreds of times, and an archive of its classes halves the work of
+ * a start. The first JVM that needs the archive makes it for all others. The quick tests start too few servers to pay for it.
  */
 final class QuickStart {
     private static final Java JAVA = Java.quick().with("-Xmx256m");
@@ -46,6 +46,9 @@ final class QuickStart {
     }
 
     private List<String> command() {
+        if (!Boolean.getBoolean("raft.class.archive")) {
+            return List.copyOf(JAVA.running(jar));
+        }
         try (FileChannel lock = FileChannel.open(jar.resolveSibling("quick-start.lock"), CREATE, WRITE)) {
             lock.lock();
             provideArchive();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The programs of the README and of the page on many groups are compiled from their own text, and run in three processes. */
+@Tag("slow")
 class ReadmeProgramTest {
 
     private static final Path README = Path.of("../../README.md");

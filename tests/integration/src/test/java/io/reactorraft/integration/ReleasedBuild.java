@@ -21,6 +21,6 @@ final class ReleasedBuild {
         if (environment.containsKey("CI")) {
             throw new AssertionError(advice);
         }
-        return abort("skipped: " + advice);
+        return abort(advice);
     }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,6 +17,7 @@ class ReleasedCommandsTest {
 
     @ParameterizedTest
     @MethodSource("io.reactorraft.integration.Released#all")
+    @Tag("slow")
     void everyCommandTakesItsFlags(Released released) throws IOException {
         List<String> gone = new ArrayList<>();
         for (String line : Files.readAllLines(released.file("commands.txt"))) {

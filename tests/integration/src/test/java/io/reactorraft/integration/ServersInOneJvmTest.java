@@ -18,12 +18,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Three whole servers in the JVM that BlockHound watches: no request of theirs blocks a thread that must not block. */
+@Tag("slow")
 class ServersInOneJvmTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 

@@ -24,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** Each instance of a group with a discovery has a tmpfs of 32 MiB. */
+@Tag("slow")
 class SmallTemporaryDiskTest {
     private static final int LARGEST = (int) RaftConfig.defaults().maxProposalBytes();
     private static final Duration REQUEST_TIMEOUT = RaftConfig.defaults().requestTimeout();

@@ -15,7 +15,7 @@ record Tmpfs(Path path) {
         Files.createDirectories(path);
         assumeTrue(
                 run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", path.toString()),
-                "skipped: this machine mounts no tmpfs");
+                "this machine mounts no tmpfs");
         return new Tmpfs(path);
     }
 

@@ -51,7 +51,7 @@ final class BugsCommand implements Callable<Integer> {
             names = "--scripts",
             paramLabel = "PATH",
             description = "conformance scripts, left out where there are none; unless given, ${DEFAULT-VALUE}")
-    private Path scripts = Path.of("../shared/conformance/etcd-raft");
+    private Path scripts = Path.of("target/conformance/etcd-raft");
 
     @Option(
             names = "--seeds",

@@ -11,19 +11,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The data that others wrote. It stands beside the project, or where {@code REACTOR_RAFT_CONFORMANCE} says; where
- * it is missing these tests are skipped.
+ * The data that others wrote. It is in the folder that {@code REACTOR_RAFT_CONFORMANCE} names, or else where {@code
+ * tests/simulation/fetch-scripts} puts it. A test whose data is missing is skipped.
  */
+@Tag("slow")
 class ConformanceDataTest {
 
     private static final Path DATA =
-            Path.of(System.getenv().getOrDefault("REACTOR_RAFT_CONFORMANCE", "../../../shared/conformance"));
+            Path.of(System.getenv().getOrDefault("REACTOR_RAFT_CONFORMANCE", "../../target/conformance"));
 
     @ParameterizedTest
     @CsvSource({
@@ -73,15 +75,12 @@ class ConformanceDataTest {
 
     private static Path requireData(String path) {
         Path data = DATA.resolve(path).toAbsolutePath().normalize();
-        assumeTrue(Files.exists(data), () -> "skipped: no conformance data at " + data);
+        assumeTrue(Files.exists(data), () -> data + " is missing: see \"Reference scripts\" in CONTRIBUTING.md");
         return data;
     }
 
     private static void assertHolds(String command, String path, int atLeast) {
-        Path data = DATA.resolve(path);
-        assumeTrue(
-                Files.exists(data),
-                () -> "skipped: no conformance data at " + data.toAbsolutePath().normalize());
+        Path data = requireData(path);
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
 

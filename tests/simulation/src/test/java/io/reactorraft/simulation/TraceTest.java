@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ class TraceTest {
     }
 
     @Test
+    @Tag("slow")
     void aRandomRunHasATraceToo() {
         assertThat(trace("--seed", "1")).as("%s", err).isZero();
         assertThat(out.toString()).contains("\"name\":\"BecomeLeader\"");

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.h2.mvstore.MVStore;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The contract passes sound stores, and finds each flaw with the test that is meant for it. */
+@Tag("slow")
 class DiskStateMachineContractTest {
     @TempDir
     private Path folder;

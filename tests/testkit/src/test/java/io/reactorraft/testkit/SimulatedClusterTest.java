@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Flux;
 
 /** What a user's five lines do, and that they notice what is wrong. */
+@Tag("slow")
 class SimulatedClusterTest {
 
     @Test

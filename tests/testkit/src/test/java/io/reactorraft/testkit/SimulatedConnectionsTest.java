@@ -3,6 +3,7 @@ package io.reactorraft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulatedConnectionsTest {
@@ -16,6 +17,7 @@ class SimulatedConnectionsTest {
     }
 
     @Test
+    @Tag("slow")
     void noTermChangesWhileTheLeaderAndAQuorumStayConnected() {
         for (long seed = 1; seed <= 15; seed++) {
             SimulationReport report = connections.nodes(seed % 3 == 0 ? 5 : 3).run(seed);

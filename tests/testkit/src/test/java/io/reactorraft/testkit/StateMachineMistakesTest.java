@@ -126,6 +126,7 @@ class StateMachineMistakesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void eachMistakeIsFoundAndNamed(Mistake mistake) {
         assertThatThrownBy(() -> SimulatedCluster.of(mistake.machine)
                         .commands(random -> random.nextLong(1, 10))
@@ -151,6 +152,7 @@ class StateMachineMistakesTest {
     }
 
     @Test
+    @Tag("slow")
     void aSoundStateMachineMayBlockAndNeedNotSort() {
         SimulatedCluster.of(InAHashMap::new)
                 .commands(random -> random.nextLong(1, 1_000))

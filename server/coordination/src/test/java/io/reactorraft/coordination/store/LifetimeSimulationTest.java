@@ -29,6 +29,7 @@ class LifetimeSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void keysEndOnTimeWhateverFails() {
         assertThat(run(1, 4))
                 .contains(

@@ -11,9 +11,11 @@ import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The quota counts what entries take in memory, however small they are. */
+@Tag("slow")
 class StoreMemoryTest {
 
     private static final long QUOTA = 32L << 20;

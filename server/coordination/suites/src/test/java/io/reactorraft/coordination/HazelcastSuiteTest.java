@@ -6,12 +6,14 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.cp.internal.datastructures.lock.AbstractFencedLockBasicTest;
 import org.junit.Before;
 import org.junit.Ignore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.runner.JUnitCore;
 import org.junit.runner.Result;
 
 /** Hazelcast's tests of its {@code FencedLock}, which are of JUnit 4. */
+@Tag("slow")
 class HazelcastSuiteTest {
 
     @ParameterizedTest

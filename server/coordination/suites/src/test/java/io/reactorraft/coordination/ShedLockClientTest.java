@@ -10,9 +10,11 @@ import java.util.Optional;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
+import org.junit.jupiter.api.Tag;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** ShedLock's own tests of a lock provider, through the client. The starter's {@code ShedLockTest} runs them embedded. */
+@Tag("slow")
 class ShedLockClientTest extends AbstractExtensibleLockProviderIntegrationTest {
     private static final Form FORM = Clients.shared();
     private static final RaftLockProvider PROVIDER = provider();

@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -104,6 +105,7 @@ class BackupAndRestoreTest {
     }
 
     @Test
+    @Tag("slow")
     void aBackupFromAMemberThatStallsEnds() throws Exception {
         try (ServerSocket stalling = new ServerSocket(0)) {
             Thread once = new Thread(() -> {

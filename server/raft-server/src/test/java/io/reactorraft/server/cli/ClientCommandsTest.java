@@ -28,12 +28,14 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The commands that ask a cluster, against a server that answers. */
+@Tag("slow")
 class ClientCommandsTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);

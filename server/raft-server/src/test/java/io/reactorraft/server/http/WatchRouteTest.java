@@ -143,6 +143,7 @@ class WatchRouteTest {
 
     /** The connection is the limit: what it does not take is not asked of the store, and costs nobody anything. */
     @Test
+    @Tag("slow")
     void aClientThatStopsReadingIsCutOffAndToldWhereToResume() {
         try (HttpFixture http = new HttpFixture().running()) {
             String large = "x".repeat(512 << 10);

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ class MemberTagsTest {
     }
 
     @Test
+    @Tag("slow")
     void anApplicationThatAsksToJoinIsRefusedAndToldOfTheClient() {
         List<Integer> ports = FreePorts.find(2);
         String seed = "127.0.0.1:" + ports.get(0);

@@ -19,7 +19,7 @@ class AlertsTest {
 
     @Test
     void everyAlertFiresWhereAllIsWrongAndNoneWhereAllIsWell() {
-        assumeTrue(Tools.has("promtool"), "skipped: Prometheus is not installed");
+        assumeTrue(Tools.has("promtool"), "Prometheus is not installed");
         Tools.Result result = Tools.run("promtool", "test", "rules", CASES.toString());
         assertThat(result.code()).as(result.said()).isZero();
         Tools.Result example = Tools.run(

@@ -145,7 +145,7 @@ class MonitoringTest {
 
     @Test
     void prometheusEvaluatesEveryRuleAndEveryPanelHasData() throws IOException {
-        assumeTrue(Tools.has("prometheus"), "skipped: Prometheus is not installed");
+        assumeTrue(Tools.has("prometheus"), "Prometheus is not installed");
         String address = "127.0.0.1:" + FreePorts.find(1).get(0);
         Process prometheus = new ProcessBuilder(
                         "prometheus",

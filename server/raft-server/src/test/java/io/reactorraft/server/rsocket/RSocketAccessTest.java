@@ -40,6 +40,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
@@ -157,6 +158,7 @@ class RSocketAccessTest {
     }
 
     @Test
+    @Tag("slow")
     void aConnectionHasABoundedNumberOfRequestsUnderWay() throws Exception {
         RSocket client = connect("reads", null);
         List<Disposable> watches = new ArrayList<>();

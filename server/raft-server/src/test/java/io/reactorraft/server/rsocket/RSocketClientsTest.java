@@ -54,6 +54,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +67,7 @@ import reactor.test.StepVerifier;
 import reactor.util.retry.Retry;
 
 /** Clients of all kinds: what they speak, and what becomes of those that do not listen. */
+@Tag("slow")
 class RSocketClientsTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);

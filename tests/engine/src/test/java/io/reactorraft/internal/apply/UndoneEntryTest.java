@@ -178,6 +178,7 @@ class UndoneEntryTest {
     /** Poison for all or for one, with snapshots, restarts and members that are away in between. */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void replicasAgreeWhateverHappensMeanwhile(long seed) {
         Random random = new Random(seed);
         VirtualCluster torn = new VirtualCluster(seed, 3)

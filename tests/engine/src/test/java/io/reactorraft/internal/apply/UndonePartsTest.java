@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Commands on which the application's state machine or that of a part fails, while members come and go. */
+@Tag("slow")
 class UndonePartsTest {
     private static final List<String> ALL = List.of("n1", "n2", "n3");
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,6 +116,7 @@ class FirstMembersTest {
     /** Killed or emptied while the first entry goes round, at any moment of it. */
     @ParameterizedTest
     @CsvSource({"n1, false", "n2, false", "n3, false", "n1, true", "n2, true", "n3, true"})
+    @Tag("slow")
     void aFounderThatIsKilledOrWipedDuringTheBootstrapRejoinsOrIsToldWhyNot(String victim, boolean emptied) {
         for (int millis = 1; millis < 260; millis += 23) {
             VirtualCluster cluster = new VirtualCluster(millis, 3);

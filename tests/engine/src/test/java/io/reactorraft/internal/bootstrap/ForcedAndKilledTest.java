@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The survivor is killed, again and again, at any moment of going on alone and of taking in the next one, with the flag
  * still in its unit file: it comes back by itself, alone once and for all, and nothing acknowledged is lost.
  */
+@Tag("slow")
 class ForcedAndKilledTest {
     private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
 

@@ -10,10 +10,12 @@ import io.reactorraft.testkit.InMemoryGroupStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A state that a group has saved in its store can be loaded, however the state machine cuts it into buffers. */
+@Tag("slow")
 class LargeBuffersTest {
 
     private final Deployment pods = new Deployment();

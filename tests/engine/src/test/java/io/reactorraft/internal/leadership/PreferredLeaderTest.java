@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** The rules of {@code leaderPriority}, on whole nodes over virtual time. Each test begins with n1 as a new leader. */
+@Tag("slow")
 class PreferredLeaderTest {
     private final VirtualCluster cluster = new VirtualCluster(11, 3);
     private final List<String> events = new ArrayList<>();

@@ -23,6 +23,7 @@ class JobSimulationTest {
     private static final int ENOUGH = 300;
 
     @Test
+    @Tag("slow")
     void jobsKeepTheirPromises() {
         run(1, 60, CoordinationState::apply);
     }
@@ -51,6 +52,7 @@ class JobSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aGroupThatMakesUpForFiringsAfterARestoreIsNoticed() {
         Program faulty = (state, entry) -> {
             state.jobs().restore(0, false);

@@ -23,6 +23,7 @@ import reactor.core.publisher.Mono;
 class ReplicatedStateTest {
 
     @Test
+    @Tag("slow")
     void replicasAgree() {
         check(1, 40);
     }

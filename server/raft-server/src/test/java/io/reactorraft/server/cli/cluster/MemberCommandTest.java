@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What {@code member} asks of servers of another version, and of those that do not answer. */
@@ -79,6 +80,7 @@ class MemberCommandTest {
 
     /** Somebody else may have removed or demoted it by then. */
     @Test
+    @Tag("slow")
     void anAdditionAndAPromotionThatMayBeDoneAreNotAskedForAgain() {
         Answers unknown = exchange -> tell(exchange, 504, UNKNOWN);
         assertThat(run(unknown, "add", "n4", "127.0.0.1:7009", "--timeout", "2s"))

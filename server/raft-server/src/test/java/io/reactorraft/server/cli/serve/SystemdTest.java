@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,8 +51,9 @@ class SystemdTest {
 
     /** As {@code systemctl start} does it: the socket is in the environment of the process, and nowhere else. */
     @Test
+    @Tag("slow")
     void aMemberThatSystemdStartsSaysThatItIsReady() throws IOException, InterruptedException {
-        assumeTrue(Epoll.isAvailable() && Tools.has("systemd-notify"), "skipped: systemd is not installed");
+        assumeTrue(Epoll.isAvailable() && Tools.has("systemd-notify"), "systemd is not installed");
         Path socket = directory.resolve("notify");
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         try {
@@ -90,7 +92,7 @@ class SystemdTest {
 
     @Test
     void theUnitIsSoundAndExposesLittle() {
-        assumeTrue(Tools.has("systemd-analyze"), "skipped: systemd is not installed");
+        assumeTrue(Tools.has("systemd-analyze"), "systemd is not installed");
         Tools.Result verified = Tools.run("systemd-analyze", "verify", UNIT.toString());
         assertThat(verified.said().lines())
                 .filteredOn(line -> line.contains("raft-server.service"))
