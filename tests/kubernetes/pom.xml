@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.reactorraft</groupId>
-      <artifactId>webflux-leadership</artifactId>
+      <artifactId>raft-example-webflux-leadership</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -34,7 +34,7 @@
         <configuration>
           <!-- The example's jar is an executable jar of Spring Boot, whose classes a class path cannot reach. -->
           <additionalClasspathElements>
-            <additionalClasspathElement>${project.basedir}/../../server/examples/webflux-leadership/target/classes</additionalClasspathElement>
+            <additionalClasspathElement>${project.basedir}/../examples/webflux-leadership/target/classes</additionalClasspathElement>
           </additionalClasspathElements>
         </configuration>
       </plugin>

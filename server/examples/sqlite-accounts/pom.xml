@@ -1,15 +1,22 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent>
-    <groupId>io.reactorraft</groupId>
-    <artifactId>raft-examples</artifactId>
-    <version>${revision}</version>
-    <relativePath>../pom.xml</relativePath>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>4.2.0</version>
+    <relativePath/>
   </parent>
-  <artifactId>raft-example-sqlite-accounts</artifactId>
-  <name>Reactor Raft: example, accounts in SQLite</name>
+  <groupId>com.example</groupId>
+  <artifactId>sqlite-accounts</artifactId>
+  <version>0.0.1-SNAPSHOT</version>
+  <name>sqlite-accounts</name>
   <description>A Spring Boot application whose replicated state lies in SQLite</description>
+
+  <properties>
+    <java.version>17</java.version>
+    <reactor-raft.version>0.7.0-SNAPSHOT</reactor-raft.version>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -34,24 +41,27 @@
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.projectreactor</groupId>
-      <artifactId>reactor-test</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.projectreactor.tools</groupId>
-      <artifactId>blockhound</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.reactorraft</groupId>
-      <artifactId>raft-test-harness</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-bom</artifactId>
+        <version>${reactor-raft.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <build>
     <finalName>sqlite-accounts</finalName>
+    <plugins>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
   </build>
 </project>

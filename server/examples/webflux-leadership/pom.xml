@@ -1,15 +1,22 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent>
-    <groupId>io.reactorraft</groupId>
-    <artifactId>raft-examples</artifactId>
-    <version>${revision}</version>
-    <relativePath>../pom.xml</relativePath>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>4.2.0</version>
+    <relativePath/>
   </parent>
+  <groupId>com.example</groupId>
   <artifactId>webflux-leadership</artifactId>
-  <name>Reactor Raft: example, leadership in a WebFlux application</name>
+  <version>0.0.1-SNAPSHOT</version>
+  <name>webflux-leadership</name>
   <description>A WebFlux application with a job that only the leader runs, a lock and a replicated counter</description>
+
+  <properties>
+    <java.version>17</java.version>
+    <reactor-raft.version>0.7.0-SNAPSHOT</reactor-raft.version>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -45,19 +52,27 @@
       <artifactId>reactor-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.projectreactor.tools</groupId>
-      <artifactId>blockhound</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.reactorraft</groupId>
-      <artifactId>raft-test-harness</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.reactorraft</groupId>
+        <artifactId>reactor-raft-bom</artifactId>
+        <version>${reactor-raft.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <build>
     <finalName>webflux-leadership</finalName>
+    <plugins>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- For a Spring Boot application of this repository that is built elsewhere, as an application of a user is. -->
+<!-- For the tests of the starter, which are built elsewhere, as an application of a user is. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent>
@@ -70,27 +70,13 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- For BlockHound, which adds methods to classes of the JDK. The application itself needs no flag. -->
           <argLine>-XX:TieredStopAtLevel=1 -XX:+AllowRedefinitionToAddDeleteMethods</argLine>
           <failIfNoTests>true</failIfNoTests>
-          <systemPropertyVariables>
-            <example.jar>${project.build.directory}/${project.build.finalName}.jar</example.jar>
-          </systemPropertyVariables>
         </configuration>
-        <executions>
-          <execution>
-            <!-- Some tests start the executable jar. -->
-            <id>default-test</id>
-            <phase>integration-test</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

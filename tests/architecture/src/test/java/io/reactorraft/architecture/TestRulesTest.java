@@ -24,10 +24,11 @@ class TestRulesTest {
         assertThat(filesWith("pom.xml", "rerunFailingTestsCount")).isEmpty();
     }
 
-    /** Without the harness, a failure does not name its log. */
+    /** Without the harness, a failure does not name its log. The examples are no modules: {@code tests/examples} runs their tests. */
     @Test
     void everyModuleWithTestsHasTheHarness() {
         assertThat(filesWith("pom.xml", "<artifactId>"))
+                .filteredOn(pom -> !pom.startsWith(Pages.ROOT.resolve("server/examples")))
                 .filteredOn(pom -> pom.resolveSibling("src/test").toFile().exists())
                 .isNotEmpty()
                 .isSubsetOf(filesWith("pom.xml", "raft-test-harness"));

@@ -2,11 +2,9 @@ package io.reactorraft.examples.hello;
 
 import io.reactorraft.Leadership;
 import io.reactorraft.spring.test.AutoConfigureTestRaft;
-import io.reactorraft.testkit.NothingBlocks;
 import io.reactorraft.testkit.TestRaft;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -14,8 +12,7 @@ import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.test.StepVerifier;
 
-/** The stream shows each change of leadership, and no thread that must not block does. */
-@ExtendWith(NothingBlocks.class)
+/** The application runs with a group in memory, whose leader the test chooses. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @AutoConfigureTestRaft
 class HelloLeadershipTest {

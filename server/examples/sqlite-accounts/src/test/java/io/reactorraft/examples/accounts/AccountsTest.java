@@ -11,9 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Inherits the tests that every state machine on disk must pass. */
+@Tag("slow")
 class AccountsTest extends DiskStateMachineContract<Accounts, Transfer> {
 
     @Override

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
 import io.reactorraft.spring.test.AutoConfigureTestRaft;
-import io.reactorraft.testkit.NothingBlocks;
 import io.reactorraft.testkit.TestRaft;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -19,8 +17,7 @@ import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.test.StepVerifier;
 
-/** The application in one process, with leadership and failures as the test wants them. No thread that must not block does. */
-@ExtendWith(NothingBlocks.class)
+/** The application in one process, with leadership and failures as the test wants them. */
 // Without the scheduled job and the lock, whose writes would take the failures that a test orders.
 @SpringBootTest(
         webEnvironment = WebEnvironment.RANDOM_PORT,

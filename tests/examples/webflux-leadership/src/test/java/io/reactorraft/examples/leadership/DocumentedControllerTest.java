@@ -46,7 +46,7 @@ import reactor.test.StepVerifier;
 @Tag("campaign")
 @ExtendWith(NothingBlocks.class)
 class DocumentedControllerTest {
-    private static final Path PAGES = Path.of("../../docs/embedding");
+    private static final Path PAGES = Path.of(System.getProperty("example.folder"), "../../docs/embedding");
 
     /** What the page about Spring Boot leaves to the reader. */
     private static final String ORDERS = """

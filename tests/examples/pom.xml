@@ -5,20 +5,65 @@
     <groupId>io.reactorraft</groupId>
     <artifactId>reactor-raft-spring-boot-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../spring/pom.xml</relativePath>
+    <relativePath>../../server/spring/pom.xml</relativePath>
   </parent>
   <artifactId>raft-examples</artifactId>
   <packaging>pom</packaging>
   <name>Reactor Raft: examples</name>
-  <description>How the examples are packed and tested</description>
+  <description>The examples have POMs that stand alone. These modules build their sources with our checks and our own tests.</description>
 
   <properties>
+    <!-- Each module sets "example" to the name of its example. -->
+    <example>none</example>
+    <example.folder>${project.basedir}/../../../server/examples/${example}</example.folder>
     <!-- For BlockHound, which adds methods to classes of the JDK. The application itself needs no flag. -->
     <surefire.jvm.flags>-XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
+
+    <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has.
+         tests/consumers/run fails if these modules pack other libraries than the examples' own POMs do. -->
+    <hikaricp.version>7.1.0</hikaricp.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <postgresql.version>42.7.14</postgresql.version>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- The examples' own parent. Once this build has fetched it, Maven can read their POMs offline. -->
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-starter-parent</artifactId>
+        <version>${spring-boot.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <build>
+    <finalName>${example}</finalName>
+    <sourceDirectory>${example.folder}/src/main/java</sourceDirectory>
+    <resources>
+      <resource>
+        <directory>${example.folder}/src/main/resources</directory>
+      </resource>
+    </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${example.folder}/src/test/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -44,12 +89,13 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
+            <example.folder>${example.folder}</example.folder>
             <example.jar>${project.build.directory}/${project.build.finalName}.jar</example.jar>
           </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>
-            <!-- One test starts the executable jar. -->
+            <!-- Some tests start the executable jar. -->
             <id>default-test</id>
             <phase>integration-test</phase>
           </execution>

@@ -70,8 +70,9 @@ class RunThreeTest {
     }
 
     private void start(List<Integer> ports) throws IOException {
-        ProcessBuilder builder =
-                new ProcessBuilder(Path.of("run-three").toAbsolutePath().toString());
+        ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("example.folder"), "run-three")
+                .toAbsolutePath()
+                .toString());
         Map<String, String> variables = builder.environment();
         variables.put("JAR", Instance.JAR.toString());
         variables.put("JAVA_HOME", Java.home().toString());

@@ -27,7 +27,8 @@ class DeployFilesTest {
     private static JsonNode read(String file, String kind) throws IOException {
         return StreamSupport.stream(
                         new Yaml()
-                                .loadAll(Files.readString(Path.of("deploy", file)))
+                                .loadAll(
+                                        Files.readString(Path.of(System.getProperty("example.folder"), "deploy", file)))
                                 .spliterator(),
                         false)
                 .<JsonNode>map(new ObjectMapper()::valueToTree)

@@ -31,7 +31,7 @@ import javax.tools.ToolProvider;
 class StarterCost {
     private static final int STARTS = 15;
     private static final long SETTLE_MILLIS = 2_000;
-    private static final Path JAR = Path.of("server/examples/hello-leadership/target/hello-leadership.jar");
+    private static final Path JAR = Path.of("tests/examples/hello-leadership/target/hello-leadership.jar");
 
     /** The jars that only the starter brings. */
     private static final String OF_THE_STARTER =

@@ -6,20 +6,14 @@ import io.reactorraft.RaftNode;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.boot.SpringApplication;
-import org.springframework.util.ClassUtils;
 import reactor.test.StepVerifier;
 
 /** A client starts without its servers, too. That is enough to see that no bean of the profile needs a node. */
-@EnabledIf("hasClient")
+@Tag("slow")
 class ClientProfileTest {
-
-    /** The build on an older Spring Boot has only the starter for members. */
-    static boolean hasClient() {
-        return ClassUtils.isPresent("io.reactorraft.client.RaftClient", null);
-    }
 
     @Test
     void theClientProfileHasTheJobTheLockAndTheStreamButNoNode() throws IOException {

@@ -1,0 +1,8 @@
+package io.reactorraft.examples.hello;
+
+import io.reactorraft.testkit.NothingBlocks;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Runs the example's own test, and also fails if a reactive thread blocks. */
+@ExtendWith(NothingBlocks.class)
+class HelloLeadershipWithBlockHoundTest extends HelloLeadershipTest {}
