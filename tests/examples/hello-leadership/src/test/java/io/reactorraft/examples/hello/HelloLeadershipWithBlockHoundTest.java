@@ -1,8 +1,10 @@
 package io.reactorraft.examples.hello;
 
 import io.reactorraft.testkit.NothingBlocks;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the example's own test, and also fails if a reactive thread blocks. */
+@Order(1)
 @ExtendWith(NothingBlocks.class)
 class HelloLeadershipWithBlockHoundTest extends HelloLeadershipTest {}

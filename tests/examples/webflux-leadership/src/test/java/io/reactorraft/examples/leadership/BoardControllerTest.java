@@ -8,6 +8,7 @@ import io.reactorraft.testkit.NothingBlocks;
 import io.reactorraft.testkit.TestRaft;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,6 +23,7 @@ import reactor.test.StepVerifier;
 
 /** The board's routes in one process. No thread that must not block does. */
 @Tag("slow")
+@Order(1)
 @ExtendWith(NothingBlocks.class)
 @SpringBootTest(
         webEnvironment = WebEnvironment.RANDOM_PORT,

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -44,6 +45,7 @@ import reactor.test.StepVerifier;
  * thread that must not block does.
  */
 @Tag("campaign")
+@Order(1)
 @ExtendWith(NothingBlocks.class)
 class DocumentedControllerTest {
     private static final Path PAGES = Path.of(System.getProperty("example.folder"), "../../docs/embedding");
