@@ -47,10 +47,10 @@
     <module>server/spring/starter</module>
     <module>server/spring/starter-client</module>
     <module>server/spring/starter-test</module>
-    <module>server/examples</module>
-    <module>server/examples/hello-leadership</module>
-    <module>server/examples/sqlite-accounts</module>
-    <module>server/examples/webflux-leadership</module>
+    <module>tests/examples</module>
+    <module>tests/examples/hello-leadership</module>
+    <module>tests/examples/sqlite-accounts</module>
+    <module>tests/examples/webflux-leadership</module>
     <module>tests/harness</module>
     <module>tests/testkit</module>
     <module>tests/engine</module>
@@ -762,6 +762,7 @@
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
                 <include>benchmark/*.java</include>
+                <include>server/examples/*/src/**/*.java</include>
                 <include>tests/consumers/**/*.java</include>
               </includes>
               <palantirJavaFormat>
