@@ -73,6 +73,13 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Reactor Netty brings it, for Macs with Intel processors. It stays out of the jar: it is built with a header under Apple's own licence. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-resolver-dns-native-macos</artifactId>
+      <classifier>osx-x86_64</classifier>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
@@ -165,6 +172,44 @@
           <pomElements>
             <dependencies>remove</dependencies>
           </pomElements>
+        </configuration>
+      </plugin>
+      <plugin>
+        <!-- Lists the libraries that the jar bundles, and collects their licence texts. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <executions>
+          <execution>
+            <id>licenses</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>runtime</classpathScope>
+              <arguments>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>${project.basedir}/licenses/ListLicenses.java</argument>
+                <argument>${project.basedir}/licenses</argument>
+                <argument>${project.build.outputDirectory}/META-INF/licenses</argument>
+                <classpath/>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <includes combine.children="append">
+              <include>licenses/*.java</include>
+            </includes>
+          </java>
         </configuration>
       </plugin>
       <plugin>
