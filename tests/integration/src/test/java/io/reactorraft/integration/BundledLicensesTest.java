@@ -123,7 +123,7 @@ class BundledLicensesTest {
         assertThat(texts)
                 .as("the text of %s for %s", listed.only("Licence"), listed.name())
                 .anyMatch(text -> Pattern.compile(pattern)
-                        .matcher(read(ServerProcess.JAR, text).replaceAll("\\s+", " "))
+                        .matcher(read(ServerProcess.JAR, text).replaceAll("[\\s*]+", " "))
                         .find());
     }
 
