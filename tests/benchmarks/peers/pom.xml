@@ -165,7 +165,57 @@
                 <include>logback.xml</include>
               </includes>
             </filter>
+            <filter>
+              <!-- Many of these jars have such files, and nothing reads them here: no Maven, no protoc, no Spring context. -->
+              <artifact>*:*</artifact>
+              <excludes>
+                <exclude>META-INF/maven/**</exclude>
+                <exclude>META-INF/plexus/components.xml</exclude>
+                <exclude>META-INF/spring.factories</exclude>
+                <exclude>META-INF/spring.handlers</exclude>
+                <exclude>META-INF/spring.schemas</exclude>
+                <exclude>META-INF/spring.tooling</exclude>
+                <exclude>META-INF/spring/aot.factories</exclude>
+                <exclude>rpc.proto</exclude>
+              </excludes>
+            </filter>
+            <filter>
+              <!-- netty-codec-base, which comes in from Netty 4.2, has the same classes. -->
+              <artifact>io.netty:netty-codec</artifact>
+              <excludes>
+                <exclude>io/netty/handler/codec/*.class</exclude>
+                <exclude>io/netty/handler/codec/base64/*.class</exclude>
+                <exclude>io/netty/handler/codec/bytes/*.class</exclude>
+                <exclude>io/netty/handler/codec/json/*.class</exclude>
+                <exclude>io/netty/handler/codec/serialization/*.class</exclude>
+                <exclude>io/netty/handler/codec/string/*.class</exclude>
+              </excludes>
+            </filter>
           </filters>
+          <!-- Several jars have licence texts under these names, and each text is kept. -->
+          <transformers combine.children="append">
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>LICENSE</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/DEPENDENCIES</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/FastDoubleParser-LICENSE</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/license/LICENSE.aix-netbsd.txt</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/license/LICENSE.boringssl.txt</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/license/LICENSE.mvn-wrapper.txt</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/license/LICENSE.tomcat-native.txt</resource>
+            </transformer>
+          </transformers>
         </configuration>
       </plugin>
     </plugins>
