@@ -697,11 +697,25 @@
                   <exclude>META-INF/MANIFEST.MF</exclude>
                   <exclude>module-info.class</exclude>
                   <exclude>META-INF/versions/*/module-info.class</exclude>
+                  <exclude>META-INF/versions/*/OSGI-INF/MANIFEST.MF</exclude>
+                </excludes>
+              </filter>
+              <filter>
+                <!-- The test kit has classes in the package of the API, which is described there. -->
+                <artifact>io.reactorraft:reactor-raft-testkit</artifact>
+                <excludes>
+                  <exclude>io/reactorraft/package-info.class</exclude>
                 </excludes>
               </filter>
             </filters>
             <transformers>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                <resource>META-INF/io.netty.versions.properties</resource>
+              </transformer>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                <resource>META-INF/LICENSE-notice.md</resource>
+              </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
                 <!-- By default, the merged file begins with a claim that the Apache Software Foundation wrote this software. -->
