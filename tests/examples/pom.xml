@@ -16,8 +16,8 @@
     <!-- Each module sets "example" to the name of its example. -->
     <example>none</example>
     <example.folder>${project.basedir}/../../../server/examples/${example}</example.folder>
-    <!-- For BlockHound, which adds methods to classes of the JDK. The application itself needs no flag. -->
-    <surefire.jvm.flags>-XX:+AllowRedefinitionToAddDeleteMethods</surefire.jvm.flags>
+    <!-- Only the tests need these flags. The application itself needs none. -->
+    <surefire.jvm.flags>${blockhound.jvm.flags}</surefire.jvm.flags>
 
     <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has.
          tests/consumers/run fails if these modules pack other libraries than the examples' own POMs do. -->
