@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,13 +28,13 @@ class EncryptionTest {
     @TempDir
     Path directory;
 
-    private Path keys;
-    private String members;
+    private static Path keys;
 
-    @BeforeEach
-    void makeKeys() throws IOException, InterruptedException {
-        members = "n1=127.0.0.1:" + FreePorts.one() + ",n2=127.0.0.1:" + FreePorts.one();
-        keys = directory.resolve("keys.p12");
+    private final String members = "n1=127.0.0.1:" + FreePorts.one() + ",n2=127.0.0.1:" + FreePorts.one();
+
+    @BeforeAll
+    static void makeKeysOnce(@TempDir Path folder) throws IOException, InterruptedException {
+        keys = folder.resolve("keys.p12");
         makeKeys(keys, "dns:n1,dns:n2");
     }
 

@@ -75,6 +75,9 @@ class PlannedStopTest {
         private volatile boolean running;
         private volatile boolean wasGranted;
 
+        /** Not in the clean-up, where the last member has no majority. */
+        private volatile boolean writesAtStop;
+
         Server(RaftNode<Long, Long> node, RaftLeadership leadership) {
             this.node = node;
             this.leadership = leadership;
@@ -103,7 +106,9 @@ class PlannedStopTest {
         public void stop() {
             running = false;
             seen.add("leads: " + leadership.isLeader());
-            seen.add("wrote: " + (node.propose(1L).block(SOON) != null));
+            if (writesAtStop) {
+                seen.add("wrote: " + (node.propose(1L).block(SOON) != null));
+            }
         }
 
         @Override
@@ -151,6 +156,7 @@ class PlannedStopTest {
                 .orElseThrow();
         Work work = leader.getBean(Work.class);
         Server server = leader.getBean(Server.class);
+        server.writesAtStop = true;
         // Listeners get the latest change alone, so they may hear nothing of a leadership that ends at once.
         Soon.until("the listener knows of the leadership", () -> server.wasGranted);
         RaftNode<?, ?> node = leader.getBean(RaftNode.class);
