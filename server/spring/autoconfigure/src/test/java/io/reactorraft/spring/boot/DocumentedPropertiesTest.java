@@ -2,8 +2,6 @@ package io.reactorraft.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -13,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** One page has each property of the metadata once, with the same defaults and descriptions. */
 class DocumentedPropertiesTest {
@@ -21,9 +21,9 @@ class DocumentedPropertiesTest {
 
     private static String row(JsonNode property) {
         JsonNode value = property.path("defaultValue");
-        return "| `" + property.path("name").asText() + "` | "
-                + (value.isMissingNode() ? "" : "`" + value.asText() + "`") + " | "
-                + property.path("description").asText() + " |";
+        return "| `" + property.path("name").asString() + "` | "
+                + (value.isMissingNode() ? "" : "`" + value.asString() + "`") + " | "
+                + property.path("description").asString() + " |";
     }
 
     @Test
@@ -33,7 +33,7 @@ class DocumentedPropertiesTest {
             metadata = new ObjectMapper().readTree(stream);
         }
         List<String> known = StreamSupport.stream(metadata.path("properties").spliterator(), false)
-                .filter(property -> property.path("name").asText().startsWith("reactor-raft."))
+                .filter(property -> property.path("name").asString().startsWith("reactor-raft."))
                 .map(DocumentedPropertiesTest::row)
                 .toList();
         List<String> shown = new ArrayList<>();

@@ -5,25 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.spring.LeaderOnly;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementContextAutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationImportSelector;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.autoconfigure.web.reactive.HttpHandlerAutoConfiguration;
-import org.springframework.boot.autoconfigure.web.reactive.ReactiveWebServerFactoryAutoConfiguration;
-import org.springframework.boot.autoconfigure.web.reactive.WebFluxAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.annotation.AnnotationAttributes;
+import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.http.MediaType;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -49,6 +52,22 @@ class JobsEndpointTest {
         }
     }
 
+    /** Joins the other auto-configurations, and is sorted with them. */
+    static class WebServer extends AutoConfigurationImportSelector {
+        @Override
+        protected List<String> getCandidateConfigurations(AnnotationMetadata application, AnnotationAttributes none) {
+            return Stream.of(
+                            Boot.either("ReactiveWebServerFactory", "NettyReactiveWebServer"), "HttpHandler", "WebFlux")
+                    .map(Boot::nameOf)
+                    .toList();
+        }
+
+        @Override
+        protected AnnotationAttributes getAttributes(AnnotationMetadata application) {
+            return new AnnotationAttributes(Map.of("exclude", new String[0], "excludeName", new String[0]));
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableScheduling
     @ImportAutoConfiguration({
@@ -56,13 +75,11 @@ class JobsEndpointTest {
         RaftCoordinationAutoConfiguration.class,
         RaftJobsAutoConfiguration.class,
         RaftJobsActuatorAutoConfiguration.class,
-        ReactiveWebServerFactoryAutoConfiguration.class,
-        HttpHandlerAutoConfiguration.class,
-        WebFluxAutoConfiguration.class,
         EndpointAutoConfiguration.class,
         WebEndpointAutoConfiguration.class,
         ManagementContextAutoConfiguration.class
     })
+    @Import(WebServer.class)
     static class Application {
         @Bean
         Invoices invoices() {
@@ -78,6 +95,7 @@ class JobsEndpointTest {
                         "reactor-raft.standalone=true",
                         "server.address=127.0.0.1",
                         "server.port=0",
+                        "spring.reactor.netty.shutdown-quiet-period=0",
                         "server.shutdown=immediate",
                         "spring.main.banner-mode=off",
                         "management.endpoints.web.exposure.include=raftjobs")

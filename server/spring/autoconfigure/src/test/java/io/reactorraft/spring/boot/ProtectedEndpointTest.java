@@ -20,8 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
-import org.springframework.boot.autoconfigure.r2dbc.R2dbcAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -34,7 +32,7 @@ import org.springframework.security.web.server.util.matcher.ServerWebExchangeMat
 
 /** Who may use {@code /actuator/raft}, as the page about Spring Boot says it. */
 class ProtectedEndpointTest {
-    /** The module is built with Spring Boot 3, and has one library of Spring Boot 4 beside it. */
+    /** On Spring Boot 3, the module has one library of Spring Boot 4 beside it. */
     private static final String HEALTH_OF_BOOT_4 = Stream.of(
                     "actuate.endpoint.AvailabilityProbes",
                     "actuate.endpoint.HealthEndpoint",
@@ -46,21 +44,26 @@ class ProtectedEndpointTest {
             .map(name -> "org.springframework.boot.health.autoconfigure." + name + "AutoConfiguration")
             .collect(Collectors.joining(","));
 
-    private static final String SECURITY =
-            "org.springframework.boot.autoconfigure.security.reactive.ReactiveSecurityAutoConfiguration,"
-                    + "org.springframework.boot.autoconfigure.security.reactive.ReactiveUserDetailsServiceAutoConfiguration,"
-                    + "org.springframework.boot.actuate.autoconfigure.security.reactive.ReactiveManagementWebSecurityAutoConfiguration";
+    private static final String EXCLUDE = "spring.autoconfigure.exclude=" + Boot.either(HEALTH_OF_BOOT_4 + ",", "")
+            + Boot.nameOf("DataSource") + "," + Boot.nameOf("R2dbc");
+
+    private static final String SECURITY = Stream.of(
+                    Boot.either("ReactiveSecurity", "ReactiveWebSecurity"),
+                    "ReactiveUserDetailsService",
+                    "ReactiveManagementWebSecurity")
+            .map(Boot::nameOf)
+            .collect(Collectors.joining(","));
 
     @TempDir
     Path directory;
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration(exclude = {DataSourceAutoConfiguration.class, R2dbcAutoConfiguration.class})
+    @EnableAutoConfiguration
     static class Application {}
 
     /** The beans that the page shows. */
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration(exclude = {DataSourceAutoConfiguration.class, R2dbcAutoConfiguration.class})
+    @EnableAutoConfiguration
     static class Protected {
         @Bean
         @Order(1)
@@ -95,11 +98,12 @@ class ProtectedEndpointTest {
                         "reactor-raft.data-dir=" + directory.resolve("n1"),
                         "server.address=127.0.0.1",
                         "server.port=0",
+                        "spring.reactor.netty.shutdown-quiet-period=0",
                         "spring.security.user.name=ann",
                         "spring.security.user.password=secret",
                         "spring.security.user.roles=OPERATOR",
                         "management.endpoints.web.exposure.include=health,raft",
-                        "spring.autoconfigure.exclude=" + HEALTH_OF_BOOT_4,
+                        EXCLUDE,
                         "spring.main.banner-mode=off")
                 .run(more);
         application.getBean(RaftNode.class).ready().block(Duration.ofSeconds(60));
@@ -133,8 +137,7 @@ class ProtectedEndpointTest {
 
     @Test
     void withoutSpringSecurityAForeignPageCannotPost() throws Exception {
-        try (ConfigurableApplicationContext application =
-                start(Application.class, "--spring.autoconfigure.exclude=" + HEALTH_OF_BOOT_4 + "," + SECURITY)) {
+        try (ConfigurableApplicationContext application = start(Application.class, "--" + EXCLUDE + "," + SECURITY)) {
             assertThat(get(application, "local.server.port", false)).isEqualTo(200);
             // What a browser sends without asking first.
             for (String type : List.of("", "text/plain", "application/x-www-form-urlencoded", "multipart/form-data")) {

@@ -23,9 +23,6 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -55,7 +52,7 @@ class RaftClientAutoConfigurationTest {
 
     private static Class<?>[] allOfOurs() {
         return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-                .filter(name -> name.startsWith("io.reactorraft.") && !name.contains("Boot4"))
+                .filter(name -> name.startsWith("io.reactorraft.") && !name.contains(Boot.either("Boot4", "Boot3")))
                 .map(name -> ClassUtils.resolveClassName(name, null))
                 .toArray(Class<?>[]::new);
     }
@@ -77,12 +74,11 @@ class RaftClientAutoConfigurationTest {
                             .asString()
                             .doesNotContain("secret");
 
-                    HealthIndicator indicator = context.getBean("raftHealthIndicator", HealthIndicator.class);
                     Soon.until(
                             "health names the server",
-                            () -> String.valueOf(indicator.health().getDetails().get("reason"))
+                            () -> String.valueOf(Boot.health(context).details().get("reason"))
                                     .contains(server));
-                    assertThat(indicator.health()).extracting(Health::getStatus).isEqualTo(Status.OUT_OF_SERVICE);
+                    assertThat(Boot.health(context).status()).isEqualTo("OUT_OF_SERVICE");
 
                     SimpleMeterRegistry meters = new SimpleMeterRegistry();
                     context.getBean("raftClientMeters", MeterBinder.class).bindTo(meters);

@@ -7,10 +7,14 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.reactorraft.coordination.Coordination;
+import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.sql.JdbcGroupStore;
 import io.reactorraft.sql.SqlGroupStore;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
 import java.util.concurrent.locks.Lock;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
@@ -19,11 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.AdditionalAnswers;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.flyway.FlywayAutoConfiguration;
-import org.springframework.boot.autoconfigure.flyway.FlywayMigrationStrategy;
-import org.springframework.boot.autoconfigure.sql.init.SqlInitializationAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.support.GenericApplicationContext;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -39,7 +40,8 @@ class TableSetupTest {
         ApplicationContextRunner application = database.over(api).withPropertyValues(MODE + "never");
         assertRefused(application, "reactor_raft", "create table");
         application
-                .withConfiguration(AutoConfigurations.of(SqlInitializationAutoConfiguration.class))
+                .withConfiguration(Boot.configurations(Boot.either(
+                        "SqlInitialization", api.equals("jdbc") ? "DataSourceInitialization" : "R2dbcInitialization")))
                 .withPropertyValues("spring.sql.init.schema-locations=classpath:io/reactorraft/sql/schema-h2.sql")
                 .withInitializer(context ->
                         context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
@@ -103,9 +105,8 @@ class TableSetupTest {
         }
     }
 
-    record MigratesUnderALock(Coordination raft) implements FlywayMigrationStrategy {
-        @Override
-        public void migrate(Flyway flyway) {
+    record MigratesUnderALock(Coordination raft) {
+        void migrate(Flyway flyway) {
             Lock lock = raft.lock("migration").blocking();
             lock.lock();
             try {
@@ -116,16 +117,31 @@ class TableSetupTest {
         }
     }
 
+    private <S> ApplicationContextRunner withMigrationUnderALock(Class<S> strategy)
+            throws ReflectiveOperationException {
+        MethodHandle migrate =
+                MethodHandles.lookup().unreflect(MigratesUnderALock.class.getDeclaredMethod("migrate", Flyway.class));
+        return withFlyway()
+                .withBean(MigratesUnderALock.class)
+                .withInitializer(context -> ((GenericApplicationContext) context)
+                        .registerBean(
+                                strategy,
+                                () -> MethodHandleProxies.asInterfaceInstance(
+                                        strategy, migrate.bindTo(context.getBean(MigratesUnderALock.class)))));
+    }
+
     private ApplicationContextRunner withFlyway() {
         return database.over("jdbc")
-                .withConfiguration(AutoConfigurations.of(FlywayAutoConfiguration.class))
+                .withConfiguration(Boot.configurations("Flyway"))
                 .withPropertyValues("spring.datasource.hikari.maximum-pool-size=3");
     }
 
     /** Flyway refuses a schema that has a table and no history. */
     @Test
-    void flywayComesFirstEvenIfABeanWaitsForTheGroupAndLaterMigrationsMayTakeALock() {
+    void flywayComesFirstEvenIfABeanWaitsForTheGroupAndLaterMigrationsMayTakeALock() throws Exception {
         withFlyway().withBean(TakesALock.class).run(context -> awaitGroup(context));
-        withFlyway().withBean(MigratesUnderALock.class).run(context -> awaitGroup(context));
+        Class<?> strategy = Boot.type(
+                "autoconfigure.flyway.FlywayMigrationStrategy", "flyway.autoconfigure.FlywayMigrationStrategy");
+        withMigrationUnderALock(strategy).run(context -> awaitGroup(context));
     }
 }

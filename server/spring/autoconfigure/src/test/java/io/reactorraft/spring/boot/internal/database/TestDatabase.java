@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.SelfManagedGroup;
+import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.InvalidRaftPropertyException;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
-import org.springframework.boot.autoconfigure.r2dbc.R2dbcAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -36,11 +35,11 @@ final class TestDatabase {
     ApplicationContextRunner over(String api) {
         return api.equals("jdbc")
                 ? APPLICATION
-                        .withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class))
+                        .withConfiguration(Boot.configurations("DataSource"))
                         .withPropertyValues(
                                 "spring.datasource.url=" + jdbcUrl, "spring.datasource.hikari.maximum-pool-size=1")
                 : APPLICATION
-                        .withConfiguration(AutoConfigurations.of(R2dbcAutoConfiguration.class))
+                        .withConfiguration(Boot.configurations("R2dbc"))
                         .withPropertyValues(
                                 "spring.r2dbc.url=" + r2dbcUrl,
                                 "spring.r2dbc.pool.max-size=1",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.internal.diagnostics.OldLibraryFailureAnalyzer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,7 +46,11 @@ class LibraryTest {
     /** So the class by which a library is found exists, and the build tests what the check lets in. */
     @ParameterizedTest
     @EnumSource
-    void thisModuleIsBuiltWithTheOldestVersion(Library library) {
-        assertThat(library.location()).contains("-" + library.oldest());
+    void theBuildHasTheOldestVersionOnTheOldestSpringBootAndALaterOneOnTheNewest(Library library) {
+        assertThat(library.location()).contains(".jar!");
+        assertThat(library.location().contains("-" + library.oldest()))
+                .as("%s has the oldest version", library.location())
+                .isEqualTo(Boot.either(true, false));
+        assertThatCode(library::require).doesNotThrowAnyException();
     }
 }

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.reactorraft.RaftNode;
-import io.reactorraft.spring.boot.Boot3HealthAutoConfiguration;
+import io.reactorraft.spring.boot.Boot;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftEndpointAutoConfiguration;
 import io.reactorraft.spring.boot.RaftMetricsAutoConfiguration;
@@ -22,12 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationContext;
 
 class ActuatorTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -42,17 +38,13 @@ class ActuatorTest {
         member = new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         RaftAutoConfiguration.class,
-                        Boot3HealthAutoConfiguration.class,
                         RaftEndpointAutoConfiguration.class,
                         RaftMetricsAutoConfiguration.class))
+                .withConfiguration(Boot.configurations(Boot.either("Boot3Health", "Boot4Health")))
                 .withPropertyValues(
                         "reactor-raft.id=n1",
                         "reactor-raft.members=n1=127.0.0.1:" + FreePorts.one(),
                         "reactor-raft.data-dir=" + directory.resolve("n1"));
-    }
-
-    private static Health health(ApplicationContext context) {
-        return context.getBean("raftHealthIndicator", HealthIndicator.class).health();
     }
 
     @Test
@@ -60,19 +52,19 @@ class ActuatorTest {
         String members = "reactor-raft.members=n1=127.0.0.1:" + FreePorts.one() + ",n2=127.0.0.1:" + FreePorts.one();
         member.withPropertyValues(members).run(context -> {
             assertThat(context).hasNotFailed();
-            Health health = health(context);
-            assertThat(health.getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
-            assertThat(health.getDetails()).containsEntry("id", "n1").containsKey("reason");
-            assertThat(health.getDetails().get("reason")).asString().startsWith("no leader is known");
+            Boot.Health health = Boot.health(context);
+            assertThat(health.status()).isEqualTo("OUT_OF_SERVICE");
+            assertThat(health.details()).containsEntry("id", "n1").containsKey("reason");
+            assertThat(health.details().get("reason")).asString().startsWith("no leader is known");
         });
     }
 
     @Test
     void aNodeWithALeaderIsUp() {
         member.run(context -> {
-            Soon.until("UP", () -> health(context).getStatus().equals(Status.UP));
-            Health health = health(context);
-            assertThat(health.getDetails()).containsEntry("role", "LEADER").containsEntry("leader", "n1");
+            Soon.until("UP", () -> Boot.health(context).status().equals("UP"));
+            Boot.Health health = Boot.health(context);
+            assertThat(health.details()).containsEntry("role", "LEADER").containsEntry("leader", "n1");
         });
     }
 

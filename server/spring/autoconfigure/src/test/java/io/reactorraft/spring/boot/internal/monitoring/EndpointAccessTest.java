@@ -12,17 +12,21 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 
-/** This module is tested with Spring Boot 3.2, which does not know the properties. */
+/** Spring Boot 3.2 does not know the properties, and the newest reads them itself too. */
 @ExtendWith(OutputCaptureExtension.class)
 class EndpointAccessTest {
     private static ApplicationContextRunner exposed(String property) {
         return TestMember.application()
+                // As in an application. The runner's own environment converts only the exact names of constants.
+                .withInitializer(
+                        context -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
                 .withConfiguration(AutoConfigurations.of(
                         RaftEndpointAutoConfiguration.class,
                         RaftJobsAutoConfiguration.class,
