@@ -1008,6 +1008,18 @@
       </properties>
     </profile>
     <profile>
+      <!-- Runs the quick and the slow tests of the starter on the newest Spring Boot, and no others. -->
+      <id>newest-boot</id>
+      <modules>
+        <module>tests/newest-boot</module>
+      </modules>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <test.excludedGroups>campaign</test.excludedGroups>
+      </properties>
+    </profile>
+    <profile>
       <!-- Runs the tests with the tag "slow", and no others. -->
       <id>slow</id>
       <properties>

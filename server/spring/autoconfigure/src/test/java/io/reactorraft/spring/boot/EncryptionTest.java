@@ -9,6 +9,7 @@ import io.reactorraft.rsocket.RSocketTransportConfig;
 import io.reactorraft.rsocket.TlsFiles;
 import io.reactorraft.testkit.FreePorts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,9 +58,10 @@ class EncryptionTest {
                         "changeit",
                         "-keystore",
                         keys.toString())
-                .inheritIO()
+                .redirectErrorStream(true)
                 .start();
-        assertThat(keytool.waitFor()).isZero();
+        String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(keytool.waitFor()).as(said).isZero();
     }
 
     private ApplicationContextRunner member(String id) {

@@ -169,7 +169,7 @@ class JobMetersTest {
                 .map(folder -> Path.of(folder, "promtool"))
                 .filter(Files::isExecutable)
                 .findFirst();
-        assumeTrue(promtool.isPresent(), "skipped: Prometheus is not installed");
+        assumeTrue(promtool.isPresent(), "Prometheus is not installed");
         Process test = new ProcessBuilder(
                         promtool.orElseThrow().toString(), "test", "rules", "src/test/resources/job-alerts-test.yaml")
                 .redirectErrorStream(true)
